@@ -499,11 +499,10 @@ export interface Lag {
   isStopped(): boolean;
 }
 
-/** A bound UDP socket of any process. */
+export type UdpPort = Pick<SocketAddress, 'address' | 'port'>;
+
+/** The user of a bound UDP socket of any process. */
 export interface SocketOwner {
-  /** A dotted IPv4 address, `::` or `::1`. Other IPv6 addresses have an unspecified form. */
-  readonly address: string;
-  readonly port: number;
   /** The id of the socket's user; undefined for this process's user and for root. */
   readonly otherUserId: number | undefined;
 }
@@ -548,8 +547,11 @@ export interface Host {
    * for a zombie, and for a thread that this process can't check.
    */
   canThreadRun(id: number): boolean;
-  /** Lists the UDP sockets of this network namespace. Absent or undefined if the system does not show them. */
-  socketOwners?(): readonly SocketOwner[] | undefined;
+  /**
+   * Returns the user whose socket would get a datagram from `source` to `target`, if any. Only Linux has this method.
+   * Neither address may be IPv4-mapped. @throws Error if the system can't tell.
+   */
+  readonly socketOwner?: ((source: UdpPort, target: UdpPort) => SocketOwner | undefined) | undefined;
   /** Whether a debugger can attach to the process, as with `--inspect`. */
   isDebugged(): boolean;
   /**

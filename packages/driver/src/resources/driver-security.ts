@@ -5,7 +5,6 @@ import { AtomicCounter, type CountersManager, type Files, NS_PER_MS, type Platfo
 import type { DriverConfig } from '../config/driver-config.ts';
 import { KeyFileWatch, type KeyPaths, type Keys, readKeys } from '../security/key-files.ts';
 import { KEY_FILE_CHECK_INTERVAL_MS } from '../security/limits.ts';
-import { LocalPeers } from '../security/local-peers.ts';
 import { SameUserSocket } from '../security/same-user-socket.ts';
 import type { SecurityCounters } from '../security/secure-socket-dependencies.ts';
 import type { CounterName, SharedSecurity } from '../security/shared-keys.ts';
@@ -75,11 +74,11 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
 /** Returns the factory of one agent's unencrypted sockets. It must be called in that agent's thread. */
 export function createPlainSockets({ platform, config, security, logger }: AgentResources): SocketFactory {
   const { clock, cryptography, datagrams, host } = platform;
-  if (!config.securitySameUser || security !== undefined || host.socketOwners?.() === undefined) {
+  if (!config.securitySameUser || security !== undefined || host.socketOwner === undefined) {
     return datagrams;
   }
   const dependencies = {
-    peers: new LocalPeers({ clock, logger, socketOwners: () => host.socketOwners?.() }),
+    peers: { clock, logger, socketOwner: host.socketOwner, warnings: new Set() },
     randomBytes: (length: number) => cryptography.randomBytes(length),
   };
   return {

@@ -1,132 +1,121 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides whether a UDP address of this machine belongs to the driver's user. One agent's sockets share an instance.
+ * Decides whether the local peers of one socket belong to the driver's user.
  * See docs/internals/transport.md#local-users.
  */
 import {
   type Clock,
   type ComponentLogger,
-  isLoopback,
+  type DatagramSocket,
+  type Host,
   type MessageText,
   NS_PER_MS,
-  type SocketOwner,
   toError,
   withFields,
 } from '@aeron/core/internal';
 
 /** How long a port counts as its last owner's. It bounds what a user gets who takes over the port of a dead peer. */
-export const OWNERS_MAX_AGE_NS = 250 * NS_PER_MS;
-/** Anyone can send from an unknown port, so lookups of such ports get only this share of the agent's time. */
-const LOOKUP_TIME_SHARE = 0.02;
-const MAX_LOOKUP_CREDIT_NS = 20 * NS_PER_MS;
+export const OWNER_MAX_AGE_NS = 250 * NS_PER_MS;
 /** How long the last datagrams of a closed socket, such as the end of its streams, are still accepted. */
 export const CLOSED_GRACE_NS = 1000 * NS_PER_MS;
+const REMEMBERED_NS = OWNER_MAX_AGE_NS + CLOSED_GRACE_NS;
 const MAX_WARNINGS = 16;
 
 export interface LocalPeersDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
-  readonly socketOwners: () => readonly SocketOwner[] | undefined;
+  readonly socketOwner: NonNullable<Host['socketOwner']>;
   readonly logger: Pick<ComponentLogger, 'log'>;
+  /** The causes that were logged. The sockets of one agent share them. */
+  readonly warnings: Set<unknown>;
 }
 
 export class LocalPeers {
+  readonly #socket: Pick<DatagramSocket, 'localAddress'>;
   readonly #dependencies: LocalPeersDependencies;
-  readonly #warnings = new Set<unknown>();
-  /** An address of each port that the current list has confirmed. It spares each datagram the search. */
-  readonly #confirmed = new Map<number, string>();
-  /** The addresses that earlier lists have confirmed, by port. */
-  readonly #recent = new Map<number, { readonly address: string; readonly untilNs: number }>();
-  #ownersByPort = new Map<number, SocketOwner[]>();
-  #readAtNs = Number.NEGATIVE_INFINITY;
-  #creditNs = MAX_LOOKUP_CREDIT_NS;
+  /** When the kernel last confirmed each address and port. It spares each datagram a query. */
+  readonly #confirmedAtNs = new Map<string, Map<number, number>>();
+  #prunedAtNs = Number.NEGATIVE_INFINITY;
 
-  constructor(dependencies: LocalPeersDependencies) {
+  constructor(socket: Pick<DatagramSocket, 'localAddress'>, dependencies: LocalPeersDependencies) {
+    this.#socket = socket;
     this.#dependencies = dependencies;
   }
 
   /** Whether the address was recently bound by this user or root. It is false for a port that nobody has bound. */
   isOwn(address: string, port: number): boolean {
-    const ageNs = this.#dependencies.clock.nanoTime() - this.#readAtNs;
-    if (ageNs >= OWNERS_MAX_AGE_NS) {
-      return this.#readAndFind(address, port);
-    }
-    return (
-      this.#confirmed.get(port) === address ||
-      this.#find(address, port) ||
-      (this.#creditNs + ageNs * LOOKUP_TIME_SHARE > 0 && this.#readAndFind(address, port))
-    );
+    return this.#wasConfirmedWithin(OWNER_MAX_AGE_NS, address, port) || this.isOwnNow(address, port);
   }
 
-  /** Like `isOwn`, but never from an earlier list. A stream starts only after this check. */
-  isOwnNow(address: string, port: number): boolean {
-    return this.isOwn(address, port) && this.#readAndFind(address, port);
-  }
-
-  /** Whether this user had the address a moment ago, and nobody has its port now. Call it after `isOwn`. */
+  /** Whether this user had the address a moment ago, and nobody has it now. Call it after `isOwn`. */
   hasJustClosed(address: string, port: number): boolean {
-    const recent = this.#recent.get(port);
-    return (
-      recent?.address === address &&
-      this.#dependencies.clock.nanoTime() < recent.untilNs &&
-      !this.#ownersByPort.has(port)
-    );
+    return this.#wasConfirmedWithin(REMEMBERED_NS, address, port);
   }
 
-  #readAndFind(address: string, port: number): boolean {
-    const { clock, socketOwners } = this.#dependencies;
-    const startNs = clock.nanoTime();
-    for (const [each, recent] of this.#recent) {
-      if (recent.untilNs < startNs) {
-        this.#recent.delete(each);
-      }
+  /** Like `isOwn`, but it always asks the kernel. A stream starts only after this check. */
+  isOwnNow(address: string, port: number): boolean {
+    const local = this.#socket.localAddress;
+    if (local === undefined) {
+      return false;
     }
-    const untilNs = this.#readAtNs + OWNERS_MAX_AGE_NS + CLOSED_GRACE_NS;
-    this.#confirmed.forEach((confirmed, each) => void this.#recent.set(each, { address: confirmed, untilNs }));
+    const target = { address: unmapped(address), port };
+    // A connected socket is found only with the address that it is connected to.
+    const source = { address: sourceAddress(unmapped(local.address), target.address), port: local.port };
     try {
-      this.#ownersByPort = Map.groupBy(socketOwners() ?? [], (owner) => owner.port);
+      const owner = this.#dependencies.socketOwner(source, target);
+      if (owner === undefined) {
+        return false;
+      }
+      if (owner.otherUserId === undefined) {
+        this.#confirm(address, port);
+        return true;
+      }
+      this.#warnOnce(
+        owner.otherUserId,
+        withFields`ignoring a port of another local user: address=${address} port=${port} uid=${owner.otherUserId}. Run both programs as one user, or give them keys`,
+      );
     } catch (error) {
-      this.#ownersByPort.clear();
-      this.#recent.clear();
-      const text = withFields`dropping local datagrams, because the owners of ports cannot be read: ${toError(error).message}`;
+      const text = withFields`dropping local datagrams, because the user of a port is unknown: ${toError(error).message}. Correct that, use keys, or admit all local users with aeron.security.same.user=false`;
       this.#warnOnce(text.text, text);
     }
-    const earnedNs = (startNs - this.#readAtNs) * LOOKUP_TIME_SHARE;
-    this.#readAtNs = clock.nanoTime();
-    this.#creditNs =
-      Math.min(MAX_LOOKUP_CREDIT_NS, Math.max(this.#creditNs + earnedNs, 0)) - (this.#readAtNs - startNs);
-    this.#confirmed.clear();
-    return this.#find(address, port);
-  }
-
-  #find(address: string, port: number): boolean {
-    const receivers = receiversOf(address, this.#ownersByPort.get(port) ?? []);
-    const userId = receivers.find(({ otherUserId }) => otherUserId !== undefined)?.otherUserId;
-    if (userId !== undefined) {
-      this.#warnOnce(
-        userId,
-        withFields`ignoring a port of another local user: address=${address} port=${port} uid=${userId}. Run both programs as one user, or give them keys`,
-      );
-    } else if (receivers.length > 0) {
-      this.#confirmed.set(port, address);
-      return true;
-    }
+    this.#confirmedAtNs.get(address)?.delete(port);
     return false;
   }
 
+  #wasConfirmedWithin(ageNs: number, address: string, port: number): boolean {
+    const confirmedAtNs = this.#confirmedAtNs.get(address)?.get(port);
+    return confirmedAtNs !== undefined && this.#dependencies.clock.nanoTime() - confirmedAtNs < ageNs;
+  }
+
+  #confirm(address: string, port: number): void {
+    const nowNs = this.#dependencies.clock.nanoTime();
+    if (nowNs - this.#prunedAtNs >= REMEMBERED_NS) {
+      this.#prunedAtNs = nowNs;
+      for (const [each, ports] of this.#confirmedAtNs) {
+        ports.forEach((atNs, eachPort) => void (nowNs - atNs >= REMEMBERED_NS && ports.delete(eachPort)));
+        if (ports.size === 0) {
+          this.#confirmedAtNs.delete(each);
+        }
+      }
+    }
+    this.#confirmedAtNs.set(address, (this.#confirmedAtNs.get(address) ?? new Map()).set(port, nowNs));
+  }
+
   #warnOnce(cause: unknown, text: MessageText): void {
-    if (this.#warnings.size < MAX_WARNINGS && !this.#warnings.has(cause)) {
-      this.#warnings.add(cause);
-      this.#dependencies.logger.log('OTHER_USER', text);
+    const { warnings, logger } = this.#dependencies;
+    if (warnings.size < MAX_WARNINGS && !warnings.has(cause)) {
+      warnings.add(cause);
+      logger.log('OTHER_USER', text);
     }
   }
 }
 
-/** Returns those sockets of a port that can get a datagram to the address. The kernel prefers the most specific. */
-function receiversOf(address: string, owners: readonly SocketOwner[]): SocketOwner[] {
-  const unmapped = address.replace(/^::ffff:(?=.*\.)/i, '');
-  const bindings = unmapped.includes(':')
-    ? [isLoopback(unmapped) ? '::1' : unmapped, '::']
-    : [unmapped, '0.0.0.0', '::'];
-  const best = bindings.find((binding) => owners.some((owner) => owner.address === binding));
-  return owners.filter((owner) => owner.address === best);
+function unmapped(address: string): string {
+  return address.replace(/^::ffff:(?=.*\.)/i, '');
+}
+
+/** Returns the address from which the kernel sends to a loopback target. */
+function sourceAddress(bound: string, target: string): string {
+  const isWildcard = /^[0:.]+$/.test(bound);
+  const loopback = target.includes(':') ? '::1' : '127.0.0.1';
+  return isWildcard ? loopback : bound;
 }

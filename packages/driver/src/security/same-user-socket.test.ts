@@ -2,12 +2,13 @@
 import { randomBytes } from 'node:crypto';
 import { FrameType, RttMeasurementFlyweight, SETUP_BLOCK_LENGTH, SetupFlyweight } from '@aeron/codecs/internal';
 import { AtomicBuffer, type DatagramSocket, type SocketAddress, type SocketOwner } from '@aeron/core/internal';
-import { CLOSED_GRACE_NS, LocalPeers, OWNERS_MAX_AGE_NS } from './local-peers.ts';
+import { CLOSED_GRACE_NS, OWNER_MAX_AGE_NS } from './local-peers.ts';
 import { SameUserSocket } from './same-user-socket.ts';
 
 const at = (port: number, address = '127.0.0.1'): SocketAddress => ({ family: 'IPv4', address, port });
-const own = (port: number, address = '127.0.0.1'): SocketOwner => ({ address, port, otherUserId: undefined });
-const foreign = (port: number, address = '127.0.0.1'): SocketOwner => ({ address, port, otherUserId: 1001 });
+type Bound = SocketOwner & { address: string; port: number };
+const own = (port: number, address = '127.0.0.1'): Bound => ({ address, port, otherUserId: undefined });
+const foreign = (port: number, address = '127.0.0.1'): Bound => ({ address, port, otherUserId: 1001 });
 const DATA = new Uint8Array(32).fill(1, 6, 7);
 const setup = Object.assign(new SetupFlyweight().wrap(AtomicBuffer.allocate(SETUP_BLOCK_LENGTH), 0), {
   type: FrameType.SETUP,
@@ -15,22 +16,22 @@ const setup = Object.assign(new SetupFlyweight().wrap(AtomicBuffer.allocate(SETU
   streamId: 8,
 });
 
-function fixture(owners: SocketOwner[], bind = at(9000)) {
+function fixture(owners: Bound[], bind = at(9000)) {
   const machine = { owners, nowNs: 0, readCount: 0, isBroken: false };
-  const socketOwners = () => {
+  const socketOwner = jest.fn((_: unknown, target: { address: string; port: number }) => {
     machine.readCount++;
-    machine.nowNs += 1_000_000;
     if (machine.isBroken) {
       throw new Error('EMFILE');
     }
-    return machine.owners;
-  };
+    return machine.owners.find(({ address, port }) => address === target.address && port === target.port);
+  });
   const [log, onReadable] = [jest.fn(), jest.fn()];
-  const peers = new LocalPeers({ clock: { nanoTime: () => machine.nowNs }, socketOwners, logger: { log } });
+  const peers = { clock: { nanoTime: () => machine.nowNs }, socketOwner, logger: { log }, warnings: new Set() };
   const sent: Uint8Array[] = [];
   const [reconnect, close] = [jest.fn(), jest.fn()];
   let arriving = { bytes: DATA as Uint8Array, source: at(0) };
   const inner: Partial<DatagramSocket> = {
+    localAddress: bind,
     reconnect,
     close,
     send: (bytes) => sent.push(bytes.slice()),
@@ -56,17 +57,12 @@ function fixture(owners: SocketOwner[], bind = at(9000)) {
 
 it.each([
   ['its own user', [own(5)], at(5), true],
-  ['its own user on the wildcard address', [own(5, '0.0.0.0')], at(5), true],
-  ['its own user on both families', [own(5, '::')], at(5, '::ffff:127.0.0.1'), true],
   ['its own user, at a mapped address', [own(5)], at(5, '::ffff:127.0.0.1'), true],
-  ['its own user on IPv6', [own(5, '::1'), foreign(5)], at(5, '0:0:0:0:0:0:0:1'), true],
-  ['its own user, beside another at that port', [own(5), foreign(5, '127.0.0.2'), foreign(5, '::')], at(5), true],
+  ['its own user on IPv6', [own(5, '::1'), foreign(5)], at(5, '::1'), true],
   ['another user', [foreign(5), own(6)], at(5), false],
   ['another user, beside its own at that port', [own(5), foreign(5, '127.0.0.2')], at(5, '127.0.0.2'), false],
-  ['another user who is more specific', [own(5, '::'), foreign(5, '0.0.0.0')], at(5), false],
   ['another user, at a mapped address', [own(5, '::'), foreign(5)], at(5, '::ffff:127.0.0.1'), false],
-  ['another user who shares the address', [own(5), foreign(5)], at(5), false],
-  ['another user at an outer address', [foreign(5, '0.0.0.0')], at(5, '192.0.2.1'), false],
+  ['another user at an outer address', [foreign(5, '192.0.2.1')], at(5, '192.0.2.1'), false],
   ['nobody', [own(6)], at(5), false],
 ])('exchanges datagrams with a port of %s: %#', (_, owners, peer, isAllowed) => {
   const { socket, sent, receive, onReadable } = fixture(owners);
@@ -149,7 +145,11 @@ it('passes on a batch as a whole', () => {
   const poll: DatagramSocket['poll'] = (_, context, __, onBatch) =>
     Number(onBatch?.(DATA, 0, 32, '127.0.0.1', 5, context, 16));
   const dependencies = { peers: fixture([own(5)]).peers, randomBytes };
-  const socket = new SameUserSocket({ poll } as DatagramSocket, { bind: at(9000) }, dependencies);
+  const socket = new SameUserSocket(
+    { poll, localAddress: at(9000) } as DatagramSocket,
+    { bind: at(9000) },
+    dependencies,
+  );
   const onBatch = jest.fn(() => true);
   expect([socket.poll(jest.fn(), 3, 1, onBatch), onBatch.mock.calls]).toEqual([
     1,
@@ -203,7 +203,7 @@ describe('a port that another user has taken over', () => {
 
   it('soon gets nothing', () => {
     const { machine, socket, sent } = takenOver();
-    machine.nowNs += OWNERS_MAX_AGE_NS;
+    machine.nowNs += OWNER_MAX_AGE_NS;
     socket.send(DATA, 0, DATA.length, at(5));
     expect(sent).toEqual([]);
   });
@@ -213,24 +213,24 @@ it('accepts the last datagrams of a closed socket for a moment, unless its port 
   const { machine, receive } = fixture([own(5), own(6)]);
   const counts = () => [5, 6].map((port) => receive(DATA, at(port)).length);
   counts();
-  Object.assign(machine, { owners: [foreign(6)], nowNs: 2 * OWNERS_MAX_AGE_NS });
+  Object.assign(machine, { owners: [foreign(6)], nowNs: 2 * OWNER_MAX_AGE_NS });
   expect(counts()).toEqual([1, 0]);
   machine.nowNs += CLOSED_GRACE_NS;
   expect(counts()).toEqual([0, 0]);
 });
 
 it('ends the grace of a closed socket on time, however often the owners are read', () => {
-  const { machine, peers, receive } = fixture([own(5)]);
+  const { machine, receive } = fixture([own(5)]);
   receive(DATA, at(5));
-  const endNs = machine.nowNs + OWNERS_MAX_AGE_NS + CLOSED_GRACE_NS;
+  const endNs = machine.nowNs + OWNER_MAX_AGE_NS + CLOSED_GRACE_NS;
   machine.owners = [];
-  const counts = [endNs - CLOSED_GRACE_NS, endNs - OWNERS_MAX_AGE_NS].map((nowNs) => {
+  const counts = [endNs - CLOSED_GRACE_NS, endNs - OWNER_MAX_AGE_NS].map((nowNs) => {
     machine.nowNs = nowNs;
     return receive(DATA, at(5)).length;
   });
   const isInGrace = [endNs - 1, endNs].map((nowNs) => {
     machine.nowNs = nowNs;
-    return peers.hasJustClosed('127.0.0.1', 5);
+    return receive(DATA, at(5)).length === 1;
   });
   expect([...counts, ...isInGrace]).toEqual([1, 1, true, false]);
 });
@@ -238,7 +238,7 @@ it('ends the grace of a closed socket on time, however often the owners are read
 it('admits nobody while the owners cannot be read, and says so once', () => {
   const { machine, receive, log } = fixture([own(5)]);
   receive(DATA, at(5));
-  Object.assign(machine, { isBroken: true, nowNs: 2 * OWNERS_MAX_AGE_NS });
+  Object.assign(machine, { isBroken: true, nowNs: 2 * OWNER_MAX_AGE_NS });
   expect([receive(DATA, at(5)), receive(DATA, at(5))]).toEqual([[], []]);
   expect(log.mock.calls.map(([code]) => code)).toEqual(['OTHER_USER']);
 });
@@ -253,42 +253,28 @@ it('warns once of each other user, and of at most 16', () => {
   expect(log.mock.calls.map(([, text]) => text.fields.uid)).toEqual(ports.slice(0, 16));
 });
 
-it('finds several new peers in a row at once, also long after the clock began', () => {
-  const { machine, receive } = fixture([]);
-  machine.nowNs = 1e12;
-  const counts = [5, 6, 7, 8, 9].map((port) => {
-    machine.owners = [own(port)];
-    return receive(DATA, at(port)).length;
-  });
-  expect(counts).toEqual([1, 1, 1, 1, 1]);
-});
-
-it('reads the owners rarely, also in a flood from unknown ports, and still finds a new peer', () => {
+it('asks rarely about a known peer, and finds a new one at once, also in a flood from unknown ports', () => {
   const { machine, receive } = fixture([own(5)]);
-  const repeat = (port: number) => {
-    for (let i = 0; i < 10_000; i++, machine.nowNs += 100_000) {
-      receive(DATA, at(port));
-    }
-    return machine.readCount;
-  };
-  expect(repeat(5)).toBe(4);
-  expect(repeat(6)).toBeLessThan(50);
+  for (let i = 0; i < 10_000; i++, machine.nowNs += 100_000) {
+    receive(DATA, at(5));
+  }
+  expect(machine.readCount).toBe(4);
+  for (let i = 0; i < 100; i++) {
+    receive(DATA, at(7));
+  }
   machine.owners = [own(7)];
-  machine.nowNs += 60_000_000;
   expect(receive(DATA, at(7))).toHaveLength(1);
 });
 
-it('earns the time for another lookup before the list expires', () => {
-  const { machine, receive } = fixture([]);
-  for (let i = 0; i < 100; i++) {
-    receive(DATA, at(6));
-  }
-  machine.owners = [own(7)];
-  const counts = [0, OWNERS_MAX_AGE_NS / 2].map((waitNs) => {
-    machine.nowNs += waitNs;
-    return receive(DATA, at(7)).length;
-  });
-  expect(counts).toEqual([0, 1]);
+it.each([
+  ['127.0.0.3', '127.0.0.2', '127.0.0.3'],
+  ['0.0.0.0', '127.0.0.2', '127.0.0.1'],
+  ['::', '::ffff:127.0.0.2', '127.0.0.1'],
+  ['::', '::1', '::1'],
+])('asks with the address from which a socket on %s sends to %s', (bound, peer, address) => {
+  const { peers, receive } = fixture([], at(9000, bound));
+  receive(DATA, at(5, peer));
+  expect(peers.socketOwner.mock.calls[0]?.[0]).toEqual({ address, port: 9000 });
 });
 
 it('reads the owners once for many batches to a peer', () => {

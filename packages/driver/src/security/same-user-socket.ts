@@ -24,7 +24,7 @@ import {
   isLoopback,
   type SocketAddress,
 } from '@aeron/core/internal';
-import type { LocalPeers } from './local-peers.ts';
+import { LocalPeers, type LocalPeersDependencies } from './local-peers.ts';
 import { WrappedSocket } from './wrapped-socket.ts';
 
 /** The maximum number of SETUPs that wait for their echo. If one is displaced, its sender repeats it. */
@@ -32,7 +32,7 @@ const MAX_HELD_SETUPS = 1024;
 const NONCE_LENGTH = 8;
 
 export interface SameUserDependencies {
-  readonly peers: LocalPeers;
+  readonly peers: LocalPeersDependencies;
   readonly randomBytes: (length: number) => Uint8Array;
 }
 
@@ -64,7 +64,7 @@ export class SameUserSocket extends WrappedSocket implements DatagramSocket {
   constructor(socket: DatagramSocket, options: DatagramOptions, { peers, randomBytes }: SameUserDependencies) {
     super(socket);
     this.#socket = socket;
-    this.#peers = peers;
+    this.#peers = new LocalPeers(socket, peers);
     this.#randomBytes = randomBytes;
     this.#onReadable = options.onReadable;
     this.#isOnLoopback = isLoopback(options.bind.address);

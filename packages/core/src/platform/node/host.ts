@@ -15,7 +15,7 @@ import { loadOptionalModule } from './native/bind-koffi.ts';
 import { canFreePages, pageSize } from './native/native-memory.ts';
 import { isBunOrDeno } from './native/runtime.ts';
 import { runWithTimeout } from './run-with-timeout.ts';
-import { socketOwners } from './socket-owners.ts';
+import { socketOwner } from './socket-owners.ts';
 import { isRunningThread, isWorkerId, portableThreadId } from './thread-ids.ts';
 import { NodeThreadWatch } from './thread-watch.ts';
 
@@ -81,7 +81,7 @@ export class NodeHost implements Host {
 
   readonly bootId = bootId();
   readonly runWithTimeout = runWithTimeout;
-  readonly socketOwners = socketOwners;
+  readonly socketOwner = process.platform === 'linux' ? socketOwner : undefined;
 
   get heapBytes(): number {
     // V8's `heap_size_limit` includes the young generation, which matters when the heap is small. So the configured

@@ -1,48 +1,130 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Lists the UDP sockets of this network namespace with their users. Only Linux shows them, in `/proc/net`. */
+/** Asks Linux whose UDP socket would receive a datagram. The kernel answers from its hash table. See sock_diag(7). */
 import { readFileSync } from 'node:fs';
-import type { SocketOwner } from '../platform.ts';
+import type { SocketOwner, UdpPort } from '../platform.ts';
+import { NativeBlock } from './datagram/native-block.ts';
+import type { NativeSockets } from './native/native-sockets.ts';
+import {
+  AF_INET,
+  AF_INET6,
+  DATAGRAM_SOCKET,
+  nativeSockets,
+  Sockaddr,
+  systemCallError,
+} from './native/native-sockets.ts';
 
-/** The local address, the local port and the user id of a row. */
-const ROW = /^ *\d+: ([\dA-F]+):([\dA-F]{4})(?: +\S+){5} +(\d+) /gm;
-const MAPPED_IPV4_PREFIX = '0000000000000000FFFF0000';
-const IPV4_DIGITS = 8;
-const IPV6_NAMES: Readonly<Record<string, string>> = {
-  '00000000000000000000000000000000': '::',
-  '00000000000000000000000001000000': '::1',
-};
+const AF_NETLINK = 16;
+const NETLINK_SOCK_DIAG = 4;
+const SOCK_DIAG_BY_FAMILY = 20;
+const NLM_F_REQUEST = 1;
+const IPPROTO_UDP = 17;
+const ENOENT = 2;
+const LOOPBACK_INTERFACE = 1;
+/** `struct nlmsghdr`, followed by `struct inet_diag_req_v2`. */
+const Request = { LENGTH: 72, TYPE: 4, FLAGS: 6, FAMILY: 16, PROTOCOL: 17, INTERFACE: 60, COOKIE: 64 } as const;
+const SOURCE = { PORT: 24, ADDRESS: 28 } as const;
+const TARGET = { PORT: 26, ADDRESS: 44 } as const;
+/** `struct nlmsghdr`, followed by `struct inet_diag_msg` or by a negative errno. The kernel cuts off the rest. */
+const Reply = { LENGTH: 88, TYPE: 4, ERROR: 16, USER_ID: 80 } as const;
+const DEFAULT_OVERFLOW_USER_ID = 65534;
 
-/** Implements `Host.socketOwners`. */
-export function socketOwners(): SocketOwner[] | undefined {
-  const ipv4 = readTable('/proc/net/udp');
-  return ipv4 === undefined
-    ? undefined
-    : parseSocketOwners(ipv4 + (readTable('/proc/net/udp6') ?? ''), process.geteuid?.() ?? 0);
+let scratch: NativeBlock | undefined;
+let hasFoundSocket = false;
+let ambiguousUserId: number | undefined;
+
+/** Implements `Host.socketOwner`. */
+export function socketOwner(source: UdpPort, target: UdpPort): SocketOwner | undefined {
+  const native = nativeSockets();
+  if (native instanceof Error) {
+    throw native;
+  }
+  scratch ??= new NativeBlock(native, Reply.LENGTH);
+  const userId = queryUserId(native, scratch, source, target);
+  // A kernel without the module gives the same answer as for a free port.
+  hasFoundSocket ||= userId !== undefined || findsNewSocket(native, scratch);
+  if (!hasFoundSocket) {
+    throw new Error('the kernel lacks the module udp_diag');
+  }
+  ambiguousUserId ??= findAmbiguousUserId(readProcFile);
+  return userId === undefined ? undefined : ownerOf(userId, process.geteuid?.() ?? 0, ambiguousUserId);
 }
 
-export function parseSocketOwners(table: string, ownUserId: number): SocketOwner[] {
-  return Array.from(table.matchAll(ROW), ([, address = '', port = '', user]) => ({
-    address: addressOf(address),
-    port: Number.parseInt(port, 16),
-    otherUserId: [ownUserId, 0].includes(Number(user)) ? undefined : Number(user),
-  }));
+/** @throws Error if the id stands for this user and for others. */
+export function ownerOf(userId: number, ownUserId: number, ambiguousId: number): SocketOwner {
+  if (userId === ownUserId && userId === ambiguousId) {
+    throw new Error(`this process has the id ${userId}, which a user namespace also gives to all unmapped users`);
+  }
+  return { otherUserId: userId === ownUserId || userId === 0 ? undefined : userId };
 }
 
-/** The kernel prints an address as little-endian words. */
-function addressOf(digits: string): string {
-  return digits.length === IPV4_DIGITS || digits.startsWith(MAPPED_IPV4_PREFIX)
-    ? Buffer.from(digits.slice(-IPV4_DIGITS), 'hex').reverse().join('.')
-    : (IPV6_NAMES[digits] ?? digits);
+/** Returns the id that unmapped users get in this user namespace, or -1 if it is known to map all users. */
+export function findAmbiguousUserId(read: (path: string) => string | undefined): number {
+  return /^\s*0\s+0\s+4294967295\s*$/.test(read('/proc/self/uid_map') ?? '')
+    ? -1
+    : Number(read('/proc/sys/kernel/overflowuid') ?? DEFAULT_OVERFLOW_USER_ID);
 }
 
-/** @returns undefined if the system has no such table. */
-function readTable(path: string): string | undefined {
+function queryUserId(native: NativeSockets, block: NativeBlock, source: UdpPort, target: UdpPort): number | undefined {
+  const family = target.address.includes(':') ? AF_INET6 : AF_INET;
+  block.bytes.fill(0).fill(0xff, Request.COOKIE, Request.LENGTH); // this cookie matches any socket
+  block.putInt32(0, Request.LENGTH);
+  block.putUint16(Request.TYPE, SOCK_DIAG_BY_FAMILY);
+  block.putUint16(Request.FLAGS, NLM_F_REQUEST);
+  block.bytes[Request.FAMILY] = family;
+  block.bytes[Request.PROTOCOL] = IPPROTO_UDP;
+  block.putInt32(Request.INTERFACE, LOOPBACK_INTERFACE);
+  for (const [offsets, { address, port }] of [
+    [SOURCE, source],
+    [TARGET, target],
+  ] as const) {
+    block.putUint16BigEndian(offsets.PORT, port);
+    if (native.inetPton(family, address.replace(/%.*/, ''), block.address + offsets.ADDRESS) !== 1) {
+      return undefined; // no datagram goes from one family to the other
+    }
+  }
+  const descriptor = checked(native, 'socket', native.socket(AF_NETLINK, DATAGRAM_SOCKET, NETLINK_SOCK_DIAG));
+  try {
+    checked(native, 'send', native.send(descriptor, block.address, Request.LENGTH, 0));
+    checked(native, 'recv', native.recv(descriptor, block.address, Reply.LENGTH, 0)); // the kernel replies in `send`
+  } finally {
+    native.close(descriptor);
+  }
+  if (block.getUint16(Reply.TYPE) === SOCK_DIAG_BY_FAMILY) {
+    return block.getInt32(Reply.USER_ID) >>> 0;
+  }
+  const errno = -block.getInt32(Reply.ERROR);
+  if (errno !== ENOENT) {
+    throw systemCallError('sock_diag', errno, 'the kernel rejected the query');
+  }
+  return undefined;
+}
+
+function findsNewSocket(native: NativeSockets, block: NativeBlock): boolean {
+  const descriptor = checked(native, 'socket', native.socket(AF_INET, DATAGRAM_SOCKET, 0));
+  try {
+    block.bytes.fill(0).set([127, 0, 0, 1], Sockaddr.IPV4_ADDRESS);
+    block.putUint16(Sockaddr.FAMILY, AF_INET);
+    block.putInt32(Sockaddr.LENGTH, Sockaddr.IPV4_LENGTH);
+    checked(native, 'bind', native.bind(descriptor, block.address, Sockaddr.IPV4_LENGTH));
+    checked(native, 'getsockname', native.getsockname(descriptor, block.address, block.address + Sockaddr.LENGTH));
+    const self = { address: '127.0.0.1', port: block.getUint16BigEndian(Sockaddr.PORT) };
+    return queryUserId(native, block, self, self) !== undefined;
+  } finally {
+    native.close(descriptor);
+  }
+}
+
+function checked(native: NativeSockets, syscall: string, result: number): number {
+  if (result < 0) {
+    throw systemCallError(syscall, native.errno(), 'a query through AF_NETLINK');
+  }
+  return result;
+}
+
+function readProcFile(path: string): string | undefined {
   try {
     return readFileSync(path, 'latin1');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
-      return undefined;
-    }
-    throw error;
+  } catch {
+    return undefined; // a sandbox hides the file
   }
 }

@@ -17,6 +17,8 @@ export interface NativeSockets {
   getsockname(descriptor: number, name: number, nameLength: number): number;
   setsockopt(descriptor: number, level: number, option: number, value: number, length: number): number;
   getsockopt(descriptor: number, level: number, option: number, value: number, length: number): number;
+  send(descriptor: number, bytes: number, length: number, flags: number): number;
+  recv(descriptor: number, bytes: number, length: number, flags: number): number;
   sendmmsg(descriptor: number, headers: Uint8Array, count: number, flags: number): number;
   recvmmsg(descriptor: number, headers: Uint8Array, count: number, flags: number, timespec: null): number;
   epollCreate(flags: number): number;
@@ -79,6 +81,8 @@ function bind(koffi: Koffi): NativeSockets {
     getsockname: library.func('int getsockname(int, uintptr_t, uintptr_t)'),
     setsockopt: library.func('int setsockopt(int, int, int, uintptr_t, uint32_t)'),
     getsockopt: library.func('int getsockopt(int, int, int, uintptr_t, uintptr_t)'),
+    send: library.func('long send(int, uintptr_t, size_t, int)'),
+    recv: library.func('long recv(int, uintptr_t, size_t, int)'),
     sendmmsg: library.func('int sendmmsg(int, void *, uint32_t, int)'),
     recvmmsg: library.func('int recvmmsg(int, void *, uint32_t, int, void *)'),
     epollCreate: (flags) => trackDescriptor(epollCreate(flags)),
