@@ -179,7 +179,8 @@ function emulation(platform: Platform, project: string): NodeJS.ProcessEnv {
   const node = join(project, 'emulated-node');
   writeFileSync(node, `#!/bin/sh\nexec ${platform.command(tools).join(' ')} "$@"\n`, { mode: 0o755 });
   writeFileSync(`${node}.cjs`, `process.execPath = ${JSON.stringify(node)};`);
-  return { NODE_OPTIONS: `--require ${node}.cjs` };
+  // QEMU does not pass sock_diag on to the kernel, so a driver can't tell the user of a port.
+  return { NODE_OPTIONS: `--require ${node}.cjs`, AERON_SECURITY_SAME_USER: 'false' };
 }
 
 function must(cwd: string, command: readonly string[], variables: NodeJS.ProcessEnv = {}): void {
