@@ -48,7 +48,7 @@ export {
   type TableSpecs,
   validate,
 } from './definition/shape.ts';
-export { isSame, storedInputOf, storedValueOf } from './definition/stored-values.ts';
+export { ignoredFieldsOf, isSame, lostFieldOf, storedInputOf, storedValueOf } from './definition/stored-values.ts';
 export {
   BUILT_IN_CALLS,
   type BuiltInCommand,

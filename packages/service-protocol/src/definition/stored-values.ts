@@ -49,12 +49,58 @@ export function storedInputOf(schema: Schema, input: unknown, valueLabel: string
     if (output === input || isSame(plain, input) || (!hasIdempotencyKey && isUnchangedBySchema(schema, plain))) {
       return plain;
     }
-    return withoutIgnoredFields(schema, copier.copy(input, valueLabel, MAX_VALUE_LENGTH));
+    return withoutIgnoredFields(schema, copier.copy(input, valueLabel, MAX_VALUE_LENGTH), (each) =>
+      copier.copy(each, 'input', MAX_VALUE_LENGTH),
+    );
   } catch {
     // The output is not plain data, so there is no way to tell which input fields it uses. Store the entire input. If
     // the input is not plain data either, this copy throws too.
     return copier.copy(input, valueLabel, MAX_VALUE_LENGTH);
   }
+}
+
+/** Returns the paths of the fields that a schema ignores, such as `.to.note`. `output` is its result for `input`. */
+export function ignoredFieldsOf(schema: Schema, input: unknown, output: unknown): string[] {
+  const missing = missingFieldsOf(input, output);
+  try {
+    // A missing field may have been renamed or transformed, which only a second, slower run can tell.
+    const copy = () => copier.copy(input, 'input', MAX_VALUE_LENGTH);
+    return missing.length === 0 ? missing : missingFieldsOf(input, withoutIgnoredFields(schema, copy(), readAllFields));
+  } catch {
+    return missing; // The schema fails on a proxy, for example because it clones its input.
+  }
+}
+
+/** Returns the first field that a handler's schema ignores and the caller's keeps, given the paths that each ignores. */
+export function lostFieldOf(byHandler: readonly string[], byCaller: readonly string[]): string | undefined {
+  const junk = new Set(byCaller);
+  const isJunk = (path: string): boolean =>
+    path !== '' && (junk.has(path) || isJunk(path.slice(0, path.lastIndexOf('.'))));
+  return byHandler.find((path) => !isJunk(path));
+}
+
+/** Reads the fields of an output that may not be plain data. It can't reach private fields. */
+function readAllFields(output: unknown): void {
+  const values = new Set([output]);
+  for (const value of values) {
+    if (typeof value === 'object' && value !== null && !ArrayBuffer.isView(value)) {
+      const items = value instanceof Map || value instanceof Set ? [...value] : Object.values(value);
+      items.forEach((item) => void values.add(item));
+    }
+  }
+}
+
+function missingFieldsOf(plain: unknown, other: unknown, path = '', missing: string[] = []): string[] {
+  const fields: PlainRecord = Object(other);
+  for (const name of plain !== other && (isRecord(plain) || Array.isArray(plain)) ? Object.keys(plain) : []) {
+    const value = (plain as PlainRecord)[name];
+    if (!Object.hasOwn(fields, name)) {
+      missing.push(`${path}.${name}`);
+    } else if (typeof value === 'object') {
+      missingFieldsOf(value, fields[name], `${path}.${name}`, missing);
+    }
+  }
+  return missing;
 }
 
 /** Whether validating the schema's output again leaves it unchanged. Uses a copy, as a schema may mutate its input. */
@@ -106,7 +152,7 @@ export function isRecord(value: unknown): value is PlainRecord {
  *
  * @param input a copy of the input, from which the fields are deleted.
  */
-function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
+function withoutIgnoredFields(schema: Schema, input: unknown, read: (output: unknown) => void): unknown {
   const unreadFields = new Map<PlainRecord, Set<string | symbol>>();
   const trackReads = (value: unknown): unknown => {
     if (!isRecord(value)) {
@@ -130,9 +176,9 @@ function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
       },
     });
   };
-  // The schema may pass a nested value to its output without reading the value's fields. Copying the output reads those
+  // The schema may pass a nested value to its output without reading the value's fields. Reading the output marks those
   // fields, which keeps them from being deleted.
-  copier.copy(validate(schema, trackReads(input), 'input', isSmall(input)), 'input', MAX_VALUE_LENGTH);
+  read(validate(schema, trackReads(input), 'input', isSmall(input)));
   for (const [record, names] of unreadFields) {
     names.forEach((name) => void Reflect.deleteProperty(record, name));
   }

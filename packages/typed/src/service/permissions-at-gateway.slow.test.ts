@@ -179,8 +179,53 @@ it('a command is checked with the schema of the version that runs, if it was wri
   const paths = ['/commands/say?version=1', '/commands/say', '/commands/say?version=2', '/commands/say?version=3'];
   const responses = await Promise.all(paths.map((path) => call(path, { text: 'old' }))).finally(close);
   const notReady = { code: 'NOT_READY', outcome: 'not-applied' };
-  expect(responses.map(({ body }) => body)).toMatchObject(['old', notReady, notReady, notReady]);
+  expect(responses.map(({ body }) => body)).toMatchObject(['old', 'old', notReady, notReady]);
 });
+
+it.each(['commands', 'queries'])(
+  '%s without a version wait only if their input needs the newest one',
+  async (kind) => {
+    const tags = v.optional(
+      v.pipe(
+        v.array(v.string()),
+        v.transform((all) => new Set(all)),
+      ),
+    );
+    const before = v.object({ to: v.object({ id: v.number() }), tags });
+    const after = v.object({
+      to: v.object({ id: v.union([v.number(), v.string()]), note: v.optional(v.string()) }),
+      tags,
+    });
+    const first = defineService({ version: 1 })
+      .command('put', before, () => 1)
+      .query('get', before, () => 1);
+    const second = first
+      .upgrade({ version: 2 })
+      .command('put', after, () => 2)
+      .query('get', after, () => 2);
+    const { call, close } = await gatewayTo(new TestService(first).connect('eve'), second.rules);
+    const inputs = [
+      { to: { id: 1 } },
+      { to: { id: 1, junk: 1 }, tags: ['a'] },
+      { to: { id: 1, note: 'new' } },
+      { to: { id: 1, note: 'new' }, tags: ['a'] },
+      { to: { id: 'new' } },
+      { to: null },
+    ];
+    const path = kind === 'commands' ? '/commands/put' : '/queries/get';
+    const responses = await Promise.all(inputs.map((input) => call(path, input))).finally(close);
+    const notReady = { code: 'NOT_READY', outcome: 'not-applied' };
+    expect(responses.map(({ body }) => body)).toMatchObject([
+      1,
+      1,
+      notReady,
+      notReady,
+      notReady,
+      { code: 'INVALID_INPUT' },
+    ]);
+  },
+  20_000,
+);
 
 it('version 0 is not mistaken for one whose migration has failed', async () => {
   const { call, close } = await gatewayTo(new TestService(defineService({ version: 1 })).connect({ name: '' }));

@@ -9,11 +9,13 @@ import { BroadcastChannel } from 'node:worker_threads';
 import { nodePlatform, type Platform } from '@aeron/core/internal';
 import {
   errorMessageOf,
+  ignoredFieldsOf,
   inputSizeProblem,
   type Rules,
   requireBoundedValidation,
   runWithTimeout,
   storedInputOf,
+  validate,
   versionsOf,
 } from '@aeron/service-protocol/internal';
 
@@ -25,6 +27,8 @@ export interface InputCheckRequest {
   readonly name: string;
   readonly input: unknown;
   readonly hasKey: boolean;
+  /** If set, the result is not the input to store, but the fields that this command or query ignores. */
+  readonly ignoredBy?: 'commands' | 'queries';
 }
 
 export interface InputCheckResponse {
@@ -69,9 +73,8 @@ function checkBatch(
 function checkInput(
   host: Platform['host'],
   rules: Rules,
-  { version, name, input, hasKey }: InputCheckRequest,
+  { version, name, input, hasKey, ignoredBy }: InputCheckRequest,
 ): Omit<InputCheckResponse, 'durationMs'> {
-  // Permissions were checked for this service version only, so use only this version's schema.
   const runningRules = versionsOf(rules).find((each) => each.version === version);
   if (runningRules === undefined) {
     return {
@@ -81,7 +84,7 @@ function checkInput(
       },
     };
   }
-  const schema = runningRules.commands.get(name)?.schema;
+  const schema = runningRules[ignoredBy ?? 'commands'].get(name)?.schema;
   if (schema === undefined) {
     return {
       failure: { code: 'UNKNOWN_CALL', text: `the active service version has no such command: version=${version}` },
@@ -94,7 +97,9 @@ function checkInput(
   }
   const check = (): unknown => {
     requireBoundedValidation(schema, structuredClone(input), maxInputValues);
-    return storedInputOf(schema, input, 'input', hasKey);
+    return ignoredBy === undefined
+      ? storedInputOf(schema, input, 'input', hasKey)
+      : ignoredFieldsOf(schema, input, validate(schema, structuredClone(input), 'input'));
   };
   try {
     return { stored: runWithTimeout(host, input, check) };

@@ -9,6 +9,7 @@ import {
   COUNT,
   type Field,
   isBuiltInQuery,
+  lostFieldOf,
   REQUIRED_PERMISSIONS,
   type Request,
   SET_LIMIT,
@@ -61,7 +62,7 @@ const VERSION_PARAMETER = {
   version: optional(
     'query',
     COUNT,
-    'The service version that the caller was written for. Default: the version of this document.',
+    'The service version that the caller was written for. Default: the active version, unless only the version of this document accepts the whole input.',
   ),
 };
 
@@ -103,6 +104,33 @@ export function serviceRoutes(
   /** The version whose handler the caller expects. This gateway can't know what a version after its own changes. */
   const handlerVersionOf = ({ versions }: CallDescription, callerVersion = newestVersion): number =>
     callerVersion > newestVersion ? callerVersion : (versions.findLast((each) => each <= callerVersion) ?? 0);
+  const ignoredFields = (call: RouteCall, ignoredBy: 'commands' | 'queries', name: string, version: number) => {
+    const createRequest = () => ({ version, name, input: inputOf(call), hasKey: false, ignoredBy });
+    return checker.check(call.exchange, { length: call.body.length, createRequest }) as Promise<string[]>;
+  };
+  /** A caller that names no version may be unchanged, so it waits for the newest handler only if its input needs it. */
+  const defaultVersionOf = async (
+    call: RouteCall,
+    kind: 'commands' | 'queries',
+    description: CallDescription,
+    key?: string,
+  ): Promise<number> => {
+    const { name, versions } = description;
+    const newest = handlerVersionOf(description);
+    if (versions.length === 1 || call.link.calls.versions.isActive(newest)) {
+      return newest;
+    }
+    const version = await precheck(call, name, key);
+    const active = handlerVersionOf(description, version);
+    if (active === 0 || active >= newest) {
+      return newest;
+    }
+    // The empty path stands for the whole input, which the active schema rejects.
+    const ignored = await ignoredFields(call, kind, name, version).catch(() => ['']);
+    // The caller's permission in the newest version is unknown, so that schema runs only if it has to decide.
+    const ignoredByNewest = ignored.length === 0 ? [] : await ignoredFields(call, kind, name, newestVersion);
+    return lostFieldOf(ignored, ignoredByNewest) === undefined ? active : newest;
+  };
   const commandRoute = (description: CallDescription) =>
     route({
       ...routeInfoOf('commands', description),
@@ -111,7 +139,10 @@ export function serviceRoutes(
       async run(call, { 'idempotency-key': idempotencyKey, version: callerVersion }) {
         const { link, signal, exchange } = call;
         const { name } = description;
-        const minVersion = handlerVersionOf(description, callerVersion);
+        const minVersion = handlerVersionOf(
+          description,
+          callerVersion ?? (await defaultVersionOf(call, 'commands', description, idempotencyKey)),
+        );
         await untilActive(call, name, minVersion);
         const version = await precheckCommand(call, description, idempotencyKey, minVersion);
         const { trace } = exchange;
@@ -131,7 +162,8 @@ export function serviceRoutes(
         if (call.body.length >= MIN_PRECHECKED_LENGTH) {
           await precheck(call, description.name);
         }
-        await untilActive(call, description.name, handlerVersionOf(description, callerVersion));
+        const version = callerVersion ?? (await defaultVersionOf(call, 'queries', description));
+        await untilActive(call, description.name, handlerVersionOf(description, version));
         const options = { signal: call.signal, trace: call.exchange.trace };
         return toJson(await call.link.calls.query(description.name, ANY_VALUE, inputOf(call), options));
       },
