@@ -44,5 +44,5 @@ function outcomeOf({ outcome }: Cell): string {
   }
   const reports = outcome.reports.filter((code) => !COMMON_REPORTS.includes(code));
   const texts = reports.map((code) => (code === 'redelivery' ? code : `\`${code}\``));
-  return outcome.known === undefined ? texts.join(', ') : '**not yet guaranteed**';
+  return texts.join(', ');
 }

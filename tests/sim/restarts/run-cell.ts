@@ -223,13 +223,7 @@ export function testRows(rows: Partial<Record<RowName, Row>>): void {
         continue;
       }
       const problems = async (): Promise<string[]> => problemsOf(await runCell(row, cell), outcome.reports);
-      if (outcome.known === undefined) {
-        it(`${name}: ${peer} ${event}`, async () => expect(await problems()).toEqual([]));
-      } else if (SEED === 1) {
-        // Another seed may miss the timing of a failure.
-        it(`${name}: ${peer} ${event} (known failure of ${outcome.known})`, async () =>
-          expect(await problems()).not.toEqual([]));
-      }
+      it(`${name}: ${peer} ${event}`, async () => expect(await problems()).toEqual([]));
     }
   }
 }

@@ -21,15 +21,10 @@ export const EVENTS = {
 
 export type EventName = keyof typeof EVENTS;
 
-/** The part of the product that does not yet keep the contract. */
-export type Area = 'feeds' | 'upgrades';
-
 export type Outcome =
   | {
       /** The application may get these errors or reports, and no others. With none, the object just continues. */
       readonly reports: readonly string[];
-      /** The cell fails today. When it passes, its test fails, so that this mark is removed. */
-      readonly known?: Area;
     }
   | { readonly why: string };
 
@@ -53,7 +48,6 @@ interface Row {
 
 const gets = (...reports: string[]): Outcome => ({ reports });
 const CONTINUES = gets();
-const known = (area: Area, ...reports: string[]): Outcome => ({ reports, known: area });
 const never = (why: string): Outcome => ({ why });
 
 const NO_NAME = never('the application does not name its machine');
@@ -351,7 +345,7 @@ export const TABLE = {
     peers: {
       'all members': outcomes({
         [`${LATE} ${OUTAGES} fillsDisk`]: never('the row of the typed client has that event'),
-        upgrades: known('upgrades'),
+        upgrades: CONTINUES,
       }),
     },
   },

@@ -83,6 +83,8 @@ export interface Command extends HandlerCall {
 
 export interface Query extends HandlerCall {
   readonly type: typeof QUERY;
+  /** The paths of the input's fields that the caller's schema ignores. If set, the handler must get all others. */
+  readonly ignoredFields?: readonly string[] | undefined;
 }
 
 export interface Status {
@@ -198,11 +200,12 @@ const IDEMPOTENCY_KEY_OR_STEP = field(
   (value) => value === null || isValidName(value) || (SINK_STEP_FIELD.accepts(value) && value.from < value.to),
 );
 const INPUT = field('any value, or none', () => true);
+const FIELD_PATHS = field('a list of paths, or none', (value) => value === undefined || Array.isArray(value));
 
 /** The fields of each request type. Unknown fields are rejected, as they could put arbitrary bytes in the log. */
 const FIELDS_BY_REQUEST_TYPE = new Map<unknown, readonly Field[]>([
   [COMMAND, [COUNT, COUNT, COUNT, COUNT, IDEMPOTENCY_KEY_OR_STEP, CALL_NAME, INPUT]],
-  [QUERY, [COUNT, CALL_NAME, INPUT]],
+  [QUERY, [COUNT, CALL_NAME, INPUT, FIELD_PATHS]],
   ...Object.entries(REQUEST_NAMES).map(
     ([type, name]) => [Number(type), Object.values(BUILT_IN_CALLS[name].fields)] as const,
   ),
@@ -244,7 +247,7 @@ type RequestFields =
       name: CallName,
       input?: unknown,
     ]
-  | readonly [type: typeof QUERY, id: number, name: CallName, input?: unknown]
+  | readonly [type: typeof QUERY, id: number, name: CallName, input?: unknown, ignoredFields?: readonly string[]]
   | readonly [type: typeof STATUS, id: number]
   | readonly [...announcement: AnnouncementFields, secret: string]
   | readonly [type: typeof ACTIVATE, id: number, version: number]
@@ -266,8 +269,8 @@ export function decodeRequest(message: unknown): Request | undefined {
       return { type: COMMAND, id, clientId, secret, oldestPendingId, idempotencyKey, step, name, trace, input };
     }
     case QUERY: {
-      const [type, id, callName, input] = message;
-      return { type, id, name: nameOf(callName), trace: traceOf(callName), input };
+      const [type, id, callName, input, ignoredFields] = message;
+      return { type, id, name: nameOf(callName), trace: traceOf(callName), input, ignoredFields };
     }
     case HELLO: {
       const [type, id, protocolVersion, secret] = message;
@@ -297,8 +300,11 @@ export function requestFields(request: Request): RequestFields {
         input,
       );
     }
-    case QUERY:
-      return appendOptional([QUERY, request.id, callNameOf(request.name, request.trace)], request.input);
+    case QUERY: {
+      const { id, name, trace, input, ignoredFields } = request;
+      const callName = callNameOf(name, trace);
+      return ignoredFields ? [QUERY, id, callName, input, ignoredFields] : appendOptional([QUERY, id, callName], input);
+    }
     case HELLO:
       return [HELLO, request.id, request.protocolVersion, request.secret];
     case STATUS:

@@ -30,6 +30,7 @@ import {
   FrozenCopier,
   failureMessage,
   HELLO,
+  ignoredFieldsOf,
   isList,
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
@@ -133,6 +134,11 @@ interface TracedCallOptions extends CallOptions {
   readonly trace?: TraceContext | undefined;
   /** For a handler of the service: the version that last defined it, in the caller's code. */
   readonly version?: number;
+}
+
+interface QueryOptions extends TracedCallOptions {
+  /** For a caller whose real schema is in another thread. Asking it is slow, so that is done only after a refusal. */
+  readonly findIgnoredFields?: () => Promise<readonly string[]>;
 }
 
 interface InternalCommandOptions extends CommandOptions, TracedCallOptions {
@@ -255,7 +261,10 @@ export class Calls {
   ): Promise<unknown> {
     const { idempotencyKey = null, step, trailingBytes, signal, timeoutMs: duration = DEFAULT_TIMEOUT_MS } = options;
     const timeoutMs = typeof duration === 'string' ? durationOptionMs('timeoutMs', duration) : duration;
-    let plain = schema === undefined ? input : checkedInput(name, schema, input, idempotencyKey);
+    let plain =
+      schema === undefined
+        ? input
+        : checkedInput(name, () => storedInputOf(schema, input, 'input', idempotencyKey !== null));
     if (idempotencyKey !== null && !isValidName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
@@ -380,18 +389,34 @@ export class Calls {
     return deadlineMs === undefined ? undefined : Math.max(0, deadlineMs - this.nowMs());
   }
 
-  async query(name: string, schema: Schema, input: unknown, options: TracedCallOptions = {}): Promise<unknown> {
+  /** Sends a query. The member refuses to run it without a field that `schema` keeps. */
+  async query(name: string, schema: Schema, input: unknown, options: QueryOptions = {}): Promise<unknown> {
     const { version, signal, trace = activeTrace() } = options;
-    let plain = checkedInput(name, schema, input);
-    const build = (id: number): Request => ({ type: QUERY, id, name, trace, input: plain });
-    if (version === undefined || this.versions.isOpenFor(version)) {
-      return this.sendRequest(build, name, options);
-    }
+    const { plain, ignored } = checkedInput(name, () => queryInputOf(schema, input));
     const timeoutMs = durationOptionMs('timeoutMs', options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
     const deadlineMs = options.timeoutMs === undefined ? undefined : this.nowMs() + timeoutMs;
-    plain = cloneInput(plain);
-    await this.versions.wait({ name, version, timeoutMs, signal });
-    return this.sendRequest(build, name, { signal, timeoutMs: this.#remainingMs(deadlineMs) });
+    const send = (ignoredFields: readonly string[] | undefined, limits?: CallOptions) =>
+      this.sendRequest(
+        (id) => ({ type: QUERY, id, name, trace, input: plain, ignoredFields }),
+        name,
+        limits ?? { signal, timeoutMs: this.#remainingMs(deadlineMs) },
+      );
+    const isGated = version !== undefined && !this.versions.isOpenFor(version);
+    if (isGated) {
+      await this.versions.wait({ name, version, timeoutMs, signal });
+    }
+    try {
+      return await send(ignored, isGated ? undefined : options);
+    } catch (error) {
+      const { code } = error as CallError;
+      if (code === 'INVALID_MESSAGE' && ignored !== undefined) {
+        return send(undefined); // A member of 0.4.0 does not know the list.
+      }
+      if (code === 'NOT_READY' && options.findIgnoredFields !== undefined) {
+        return send(await options.findIgnoredFields());
+      }
+      throw error;
+    }
   }
 
   /** Sends an idempotent request. @throws CallError. */
@@ -467,19 +492,16 @@ function cloneInput(plain: unknown): unknown {
   return plain === undefined ? undefined : decode(BYTES.from(encode(plain)));
 }
 
-/**
- * Validates an input, and returns the form in which it is sent. The result shares its byte arrays with the input.
- *
- * @param idempotencyKey the key of a command, or null. Undefined for a query, whose input is not stored and so is sent
- * as given.
- */
-function checkedInput(name: string, schema: Schema, input: unknown, idempotencyKey?: string | null): unknown {
+/** A query's input is not stored, so it is sent as given. It gets its own bytes, because it may be sent again. */
+function queryInputOf(schema: Schema, input: unknown): { plain: unknown; ignored: string[] | undefined } {
+  const output = validate(schema, input, 'input');
+  const plain = cloneInput(copier.copy(input, 'input', MAX_VALUE_LENGTH));
+  return { plain, ignored: typeof plain === 'object' ? ignoredFieldsOf(schema, plain, output) : undefined };
+}
+
+function checkedInput<Input>(name: string, check: () => Input): Input {
   try {
-    if (idempotencyKey !== undefined) {
-      return storedInputOf(schema, input, 'input', idempotencyKey !== null);
-    }
-    validate(schema, input, 'input');
-    return copier.copy(input, 'input', MAX_VALUE_LENGTH);
+    return check();
   } catch (error) {
     throw invalid(`${name}: ${errorMessageOf(error)}`, (error as Error | undefined)?.cause);
   }

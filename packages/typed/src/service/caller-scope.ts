@@ -21,7 +21,7 @@ import {
   runDeterministically,
   runInUtc,
 } from './deterministic-globals.ts';
-import { validInputOf } from './valid-input.ts';
+import { requireKeptFields, validInputOf } from './valid-input.ts';
 
 const inputCopier = new FrozenCopier('handler');
 /**
@@ -126,7 +126,7 @@ export class CallerScope {
   }
 
   /** Runs the cheapest check first: input size, permission, schema, then any permission that needs the input. */
-  authorizeAndValidate(handler: Handler, input: unknown, name: string): unknown {
+  authorizeAndValidate(handler: Handler, input: unknown, name: string, ignoredFields?: readonly string[]): unknown {
     const { inputPermissions, limits } = this.#rules;
     const problem = inputSizeProblem(input, limits.maxInputValues);
     if (problem !== undefined) {
@@ -137,6 +137,9 @@ export class CallerScope {
     }
     const host = this.#isInLog ? undefined : this.#cluster.aeron.platform.host;
     const validInput = validInputOf(handler, input, limits.maxInputValues, host);
+    if (host !== undefined && ignoredFields !== undefined) {
+      requireKeptFields(host, handler, { input, validInput, ignoredFields });
+    }
     this.#requirePermission(name, inputPermissions.get(name), validInput);
     return validInput;
   }

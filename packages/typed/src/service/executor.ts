@@ -167,7 +167,7 @@ export class Executor implements TopicHost {
   }
 
   /** Runs a query. Only one member runs it, so the handler need not be deterministic. */
-  query(name: string, input: unknown, caller: string): Execution {
+  query(name: string, input: unknown, caller: string, ignoredFields?: readonly string[]): Execution {
     const handler = this.rules.queries.get(name);
     if (handler === undefined) {
       return this.#unknownHandler('queries', name);
@@ -175,7 +175,7 @@ export class Executor implements TopicHost {
     try {
       return this.#scope.runAsCaller(
         caller,
-        () => successfulExecution(this.#call(handler, this.#queryContext, input, name)),
+        () => successfulExecution(this.#call(handler, this.#queryContext, input, name, ignoredFields)),
         false,
       );
     } catch (thrown) {
@@ -252,13 +252,19 @@ export class Executor implements TopicHost {
     return this.#scope.forbidsAnyInput(caller, name);
   }
 
-  #call(handler: Handler, context: object, input: unknown, permissionName: string | undefined): unknown {
+  #call(
+    handler: Handler,
+    context: object,
+    input: unknown,
+    permissionName?: string,
+    ignored?: readonly string[],
+  ): unknown {
     const { run } = handler;
     this.#hasReachedHandler = false;
     const validInput =
       permissionName === undefined
         ? validInputOf(handler, input)
-        : this.#scope.authorizeAndValidate(handler, input, permissionName);
+        : this.#scope.authorizeAndValidate(handler, input, permissionName, ignored);
     this.#hasReachedHandler = true;
     return run(context as never, validInput as never);
   }

@@ -227,6 +227,26 @@ it.each(['commands', 'queries'])(
   20_000,
 );
 
+it('a query that changed without a version runs only if the member keeps what the gateway keeps', async () => {
+  const renamed = v.pipe(
+    v.object({ from: v.string() }),
+    v.transform(({ from }) => ({ start: new Set(from) })),
+  );
+  const release = (fields: v.ObjectEntries) =>
+    defineService({ version: 1 }).query(
+      'find',
+      v.object({ ...fields, limit: v.optional(v.number(), 9), range: v.optional(renamed) }),
+      (_, { limit }) => limit,
+    );
+  const member = new TestService(release({ old: v.optional(v.object({})) }));
+  const { call, close } = await gatewayTo(member.connect('eve'), release({ customer: v.optional(v.string()) }).rules);
+  const junk = { junk: 1, old: { junk: 1 }, range: { from: 'a', junk: 1 } };
+  const inputs = [{ range: { from: 'a' } }, { ...junk, limit: 1 }, { customer: 'ada' }, { ...junk, customer: 'ada' }];
+  const responses = await Promise.all(inputs.map((input) => call('/queries/find', input))).finally(close);
+  const notReady = { code: 'NOT_READY', outcome: 'not-applied' };
+  expect(responses.map(({ body }) => body)).toMatchObject([9, 1, notReady, notReady]);
+});
+
 it('version 0 is not mistaken for one whose migration has failed', async () => {
   const { call, close } = await gatewayTo(new TestService(defineService({ version: 1 })).connect({ name: '' }));
   expect(await call('/calls/activate', { version: 0 }).finally(close)).toMatchObject({ body: { code: 'NOT_READY' } });

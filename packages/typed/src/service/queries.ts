@@ -39,7 +39,9 @@ export class Queries {
     }
     const call = callOf('queries', request, identityOf(session));
     const { executor, replies } = this.#dependencies;
-    const execution = this.#listener.run(call, () => executor.query(call.name, call.input, call.caller));
+    const execution = this.#listener.run(call, () =>
+      executor.query(call.name, call.input, call.caller, request.ignoredFields),
+    );
     return replies.recordUndeclaredError(execution, call.name).outcome;
   }
 }

@@ -6,7 +6,9 @@ import {
   type Handler,
   hasValidationTimeout,
   type Interrupter,
+  ignoredFieldsOf,
   isSame,
+  lostFieldOf,
   MAX_VALUE_LENGTH,
   requireBoundedValidation,
   runWithTimeout,
@@ -33,6 +35,22 @@ export function validInputOf(
       : runWithTimeout(host, input, () => copyAndValidate(schema, input, maxInputValues));
   } catch (error) {
     return reject('INVALID_INPUT', errorMessageOf(error));
+  }
+}
+
+/** @throws Rejection NOT_READY if a query's schema ignores a field that is not among the caller's `ignoredFields`. */
+export function requireKeptFields(
+  host: Interrupter,
+  { schema }: Handler,
+  query: { input: unknown; validInput: unknown; ignoredFields: readonly string[] },
+): void {
+  const { input, validInput, ignoredFields } = query;
+  const field = lostFieldOf(
+    runWithTimeout(host, input, () => ignoredFieldsOf(schema, input, validInput)),
+    ignoredFields,
+  );
+  if (field !== undefined) {
+    reject('NOT_READY', `this member has other code for the query, which would ignore a field: field=input${field}`);
   }
 }
 

@@ -163,8 +163,11 @@ export function serviceRoutes(
           await precheck(call, description.name);
         }
         const version = callerVersion ?? (await defaultVersionOf(call, 'queries', description));
-        await untilActive(call, description.name, handlerVersionOf(description, version));
-        const options = { signal: call.signal, trace: call.exchange.trace };
+        const minVersion = handlerVersionOf(description, version);
+        await untilActive(call, description.name, minVersion);
+        const schemaVersion = Math.min(minVersion || newestVersion, newestVersion);
+        const findIgnoredFields = () => ignoredFields(call, 'queries', description.name, schemaVersion);
+        const options = { signal: call.signal, trace: call.exchange.trace, findIgnoredFields };
         return toJson(await call.link.calls.query(description.name, ANY_VALUE, inputOf(call), options));
       },
     });
