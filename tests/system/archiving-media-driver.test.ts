@@ -20,6 +20,26 @@ function optionsOn(fixture: SystemFixture) {
 }
 
 describe('an archiving media driver', () => {
+  it.each([
+    [{}, {}, {}, true],
+    [{}, { properties: {} }, {}, true],
+    [{}, { securitySameUser: false }, {}, false],
+    [{}, {}, { trustNetwork: true }, false],
+    [{ properties: { 'aeron.security.trust.network': 'true' } }, {}, {}, false],
+    [{ environment: { AERON_SECURITY_TRUST_NETWORK: 'true' } }, {}, {}, false],
+  ])('keeps out other users, unless it is told not to: %j %j %j', (common, driver, archive, isSameUser) =>
+    withFixture(async (fixture) => {
+      const options = optionsOn(fixture);
+      await using server = await ArchivingMediaDriver.launch({
+        ...options,
+        ...common,
+        driver: { ...options.driver, ...driver },
+        archive: { ...options.archive, ...archive },
+      });
+      expect(server.driver.config.securitySameUser).toBe(isSameUser);
+    }),
+  );
+
   it('can be invoked by the application', () =>
     withFixture(async (fixture) => {
       const { driver, archive, ...others } = optionsOn(fixture);

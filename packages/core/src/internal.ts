@@ -127,6 +127,7 @@ export * from './concurrent/many-to-one-ring-buffer.ts';
 export * from './concurrent/ring-buffer-descriptor.ts';
 export * from './config/file-access-setting.ts';
 export * from './config/idle-strategy-settings.ts';
+export { localUserDefaults } from './config/local-users.ts';
 export * from './config/log-settings.ts';
 export * from './config/properties.ts';
 export * from './config/resolve-settings.ts';

@@ -6,7 +6,15 @@
  * @source aeron-archive/ArchivingMediaDriver
  */
 
-import { boolean, checkOptions, Expect, SERVER_DEPENDENCY_KINDS, settingsTable } from '@aeron/core/internal';
+import {
+  boolean,
+  checkOptions,
+  Expect,
+  localUserDefaults,
+  nodePlatform,
+  SERVER_DEPENDENCY_KINDS,
+  settingsTable,
+} from '@aeron/core/internal';
 import type { MediaDriver, MediaDriverOptions } from '@aeron/driver';
 import { Archive } from '../server/archive.ts';
 import type { ArchiveDependencies, ArchiveOptions } from '../server/archive-options.ts';
@@ -18,7 +26,7 @@ const SPY_CONNECTION_PROPERTIES = { 'aeron.spies.simulate.connection': 'true' } 
 /** The options of the media driver, the options of the archive, and the options that apply to both. */
 export interface ArchivingMediaDriverOptions
   extends Pick<ArchiveDependencies, 'errorHandler' | 'logger' | 'properties' | 'environment' | 'signal'> {
-  /** The options of `MediaDriver.launch`. Here, `spiesSimulateConnection` defaults to true. */
+  /** The options of `MediaDriver.launch`. Here, `spiesSimulateConnection` and `securitySameUser` default to true. */
   readonly driver?: MediaDriverOptions;
   /** The options of `Archive.launch`. */
   readonly archive?: Omit<ArchiveOptions, 'aeronDirectoryName' | 'driverAgentInvoker'>;
@@ -124,7 +132,13 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   ): Promise<ArchivingMediaDriver> {
     const { promise: terminationRequested, resolve: onTerminationRequested } = Promise.withResolvers<void>();
     const defaults = { onTerminationRequested, properties: { ...SPY_CONNECTION_PROPERTIES, ...properties } };
-    const driver = await launchDriver({ ...defaults, ...common, ...driverOptions });
+    const options = { ...defaults, ...common, ...driverOptions };
+    const localUsers = localUserDefaults({
+      options: { trustNetwork: archiveOptions?.trustNetwork },
+      properties: archiveOptions?.properties ?? properties ?? {},
+      environment: archiveOptions?.environment ?? common.environment ?? nodePlatform().host.environment,
+    });
+    const driver = await launchDriver({ ...options, properties: { ...localUsers, ...options.properties } });
     try {
       const archive = await Archive.launch({
         ...common,

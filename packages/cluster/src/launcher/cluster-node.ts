@@ -16,6 +16,7 @@ import {
   createIdleStrategy,
   hasImportedConfigured,
   type Job,
+  localUserDefaults,
   NS_PER_MS,
   nodePlatform,
   type Platform,
@@ -314,7 +315,7 @@ class NodeLauncher implements Reloadable {
   }
 
   async #startDriver(): Promise<Component> {
-    const options = this.#commonOptions;
+    const options = { ...this.#commonOptions, ...withDefaults(this.#sources, localUserDefaults(this.#sources)) };
     if (!this.#invokesDriver) {
       return MediaDriver.launch(options);
     }

@@ -37,7 +37,7 @@ export const securitySettings = settingsTable(
     securitySameUser: boolean({
       property: 'aeron.security.same.user',
       default: false,
-      doc: 'If true, a driver without keys exchanges datagrams on loopback only with programs of its own user and of root. It works only on Linux. `serve` and `connect` of typed services and topics enable it, unless `aeron.security.trust.network` is set.',
+      doc: 'If true, a driver without keys exchanges datagrams on loopback only with programs of its own user and of root. It works only on Linux. An archive, a cluster member and a client of typed services or topics enable it in a driver that they launch, unless `aeron.security.trust.network` is set.',
     }),
     securityPublishedPorts: list({
       property: 'aeron.security.published.ports',

@@ -3,9 +3,14 @@ import { resolve } from 'node:path';
 import type { NodeSources } from '@aeron/cluster/internal-launcher';
 import { allowedSpace, randomAeronDirectory } from '@aeron/codecs/internal';
 import type { Logger } from '@aeron/core';
-import { dispatchLogMessage, type ErrorHandler, loggerFromSink, nodePlatform } from '@aeron/core/internal';
+import {
+  dispatchLogMessage,
+  type ErrorHandler,
+  localUserDefaults,
+  loggerFromSink,
+  nodePlatform,
+} from '@aeron/core/internal';
 import type { MediaDriver } from '@aeron/driver';
-import { localUserDefaults } from './local-users.ts';
 import { typedTermDefaults } from './term-defaults.ts';
 
 interface DriverRequirements {

@@ -36,6 +36,7 @@ import { AeronError, ConfigurationError, type ErrorHandler, isAeronError, type L
 import {
   ComponentLogger,
   KnownSettings,
+  localUserDefaults,
   logSettings,
   nodePlatform,
   preferArenas,
@@ -55,7 +56,6 @@ import { checkPatterns, type PatternCheckOptions } from '../service/schema-patte
 import { createTypedService } from '../service/typed-service.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
 import { memberGatewayConfig, startGateway } from './gateway-thread.ts';
-import { localUserDefaults } from './local-users.ts';
 import { typedTermDefaults } from './term-defaults.ts';
 
 const DEFAULTS = {
@@ -334,7 +334,6 @@ function settingSourcesOf(options: ServeOptions, self: string, memberAddresses: 
     },
     properties: {
       ...DEFAULTS,
-      ...localUserDefaults({ environment: host.environment, properties: properties ?? {} }),
       ...typedTermDefaults(allowedSpace(files, aeronDirectoryName)),
       ...(isSingleAddress(self) && { 'aeron.cluster.reply.endpoint': self }),
       'aeron.dir': aeronDirectoryName,

@@ -19,6 +19,7 @@ const DEFAULT_SETTINGS = {
   'aeron.archive.catalog.capacity': '65536',
   'aeron.archive.replication.channel': 'aeron:udp?endpoint=localhost:0',
   'aeron.spies.simulate.connection': 'true',
+  'aeron.security.same.user': 'true',
 } as const;
 
 export interface InteropArchive {
