@@ -91,7 +91,11 @@ export class LocalPeers {
     if (nowNs - this.#prunedAtNs >= REMEMBERED_NS) {
       this.#prunedAtNs = nowNs;
       for (const [each, ports] of this.#confirmedAtNs) {
-        ports.forEach((atNs, eachPort) => void (nowNs - atNs >= REMEMBERED_NS && ports.delete(eachPort)));
+        for (const [eachPort, atNs] of ports) {
+          if (nowNs - atNs >= REMEMBERED_NS) {
+            ports.delete(eachPort);
+          }
+        }
         if (ports.size === 0) {
           this.#confirmedAtNs.delete(each);
         }

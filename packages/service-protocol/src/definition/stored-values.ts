@@ -71,7 +71,7 @@ export function ignoredFieldsOf(schema: Schema, input: unknown, output: unknown)
   }
 }
 
-/** Returns the first field that a handler's schema ignores and the caller's keeps, given the paths that each ignores. */
+/** Returns the first field that a handler's schema ignores and the caller's keeps, from the paths that each ignores. */
 export function lostFieldOf(byHandler: readonly string[], byCaller: readonly string[]): string | undefined {
   const junk = new Set(byCaller);
   const isJunk = (path: string): boolean =>
