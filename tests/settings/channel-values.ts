@@ -21,6 +21,7 @@ export const CHANNEL_VALUES: Rows = {
   ttl: scripted([8]),
   reliable: scripted([false]),
   linger: scripted([0, '1m']),
+  'connection-timeout': none('The runs draw the setting that it overrides. standby-requests.test.ts covers it.'),
   alias: scripted(['drawn']),
   cc: scripted(['cubic']),
   fc: scripted(['max', 'min,g:/1,t:30s', 'tagged,g:7/1'], { 'control-mode': 'dynamic', gtag: '7' }),
