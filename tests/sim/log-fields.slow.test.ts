@@ -12,6 +12,8 @@ const SEARCHES = ['includes', 'startsWith', 'endsWith', 'match', 'matchAll', 'in
 /** The files that search the message of an error, and why no field can serve. */
 const PARSING_FILES: Readonly<Record<string, string>> = {
   'archive/src/client/following/fingerprint.ts': 'An older Java archive sends no code for this error.',
+  'client/src/subjects/publisher-start.ts':
+    "A driver's error has only a code and a text, and no code means a port in use.",
   'thin-client/src/topics/delivery.ts': "It only avoids naming the code of a user's error twice.",
   'topics/src/bin/aeron-topics.ts': 'It explains how to run a program that the advice of any error may name.',
 };
