@@ -36,6 +36,8 @@ export interface ArchivingMediaDriverOptions
 function checkLaunchOptions(options: ArchivingMediaDriverOptions): void {
   const { platform: _, ...common } = SERVER_DEPENDENCY_KINDS;
   checkOptions('options', options, { ...common, driver: Expect.record, archive: Expect.record });
+  // The driver sees only the merged properties, so it could not reject these.
+  checkOptions('options.driver', { properties: options.driver?.properties }, common);
   checkArchiveOptions(options.archive ?? {});
 }
 
