@@ -70,7 +70,7 @@ interface TailOptions {
 async function tailStream(aeron: Aeron, channel: string, id: number, options: TailOptions, show: Show): Promise<void> {
   const { latest, signal } = options;
   const uri = ChannelUri.parse(channel);
-  // Flow control ignores a subscription with latest=true. Java's driver has only tether=false.
+  // With latest=true, no publisher waits for this tool. Java lacks that parameter, so its users pass tether=false.
   if (uri.get('tether') === undefined || latest) {
     uri.put('latest', 'true');
   }

@@ -93,7 +93,7 @@ export class Requester {
       return new Requester(publication, conductor).#receive(subscription, options);
     }
     if (options.failover === false) {
-      throw new ConfigurationError('a request goes to one responder, so a list cannot have failover=false');
+      throw new ConfigurationError('a list of responders needs failover: remove failover=false, or pass one');
     }
     const list = new ResponderList(aeron, conductor, [first, ...standbys]);
     const requester = new Requester(list, conductor);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks Linux whose UDP socket would receive a datagram. The kernel answers from its hash table. See sock_diag(7). */
+/** Asks Linux whose UDP socket would receive a datagram. The kernel looks it up in a hash table. See sock_diag(7). */
 import { readFileSync } from 'node:fs';
 import type { SocketOwner, UdpPort } from '../platform.ts';
 import { NativeBlock } from './datagram/native-block.ts';
@@ -40,7 +40,7 @@ export function socketOwner(source: UdpPort, target: UdpPort): SocketOwner | und
   }
   scratch ??= new NativeBlock(native, Reply.LENGTH);
   const userId = queryUserId(native, scratch, source, target);
-  // A kernel without the module gives the same answer as for a free port.
+  // A kernel without the module reports every port as free.
   hasFoundSocket ||= userId !== undefined || findsNewSocket(native, scratch);
   if (!hasFoundSocket) {
     throw new Error('the kernel lacks the module udp_diag');
