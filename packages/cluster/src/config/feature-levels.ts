@@ -14,7 +14,7 @@ export interface SupportedLevels {
   readonly newestLevel: number;
 }
 
-export const SUPPORTED_LEVELS: SupportedLevels = { build: `${VERSION}+${COMMIT}`, oldestLevel: 1, newestLevel: 3 };
+export const SUPPORTED_LEVELS: SupportedLevels = { build: `${VERSION}+${COMMIT}`, oldestLevel: 1, newestLevel: 4 };
 
 /** Checks that this build supports the feature level of the stored data. @throws AgentTerminationError if not. */
 export function requireFeatureLevel({ build, oldestLevel, newestLevel }: SupportedLevels, featureLevel: number): void {
