@@ -214,10 +214,12 @@ describe('a table', () => {
     const state = newState();
     const rows = rowsOf<Row>(state);
     const recurse = (key: number): void => void [rows.set(key, { a: key, b: 0 }), recurse(key + 1)];
+    // If the probe's arguments only just fit, the stack overflows in the function that receives them.
+    const inProbe = /call stack.*\n(.*at isNaN .*\n)?.*at TableStore.*change/;
     for (let padding = 0; padding < 3; padding++) {
       state.tables.begin();
       expect(() => Reflect.apply(() => recurse(0), undefined, Array(padding).fill(0))).toThrow(
-        expect.objectContaining({ stack: expect.stringMatching(/call stack.*\n.*at TableStore.*change/) }),
+        expect.objectContaining({ stack: expect.stringMatching(inProbe) }),
       );
       state.tables.rollBack();
       expect([rows.size, [...rows.range('both')]]).toEqual([0, []]);
