@@ -153,7 +153,7 @@ export class ActiveMember {
     this.#clients = clients;
     this.#divergenceGuard = this.#createDivergenceGuard(dependencies, hasJavaPeer, trySnapshot);
     const backups = new BackupRequests(sessions);
-    this.#leaderAppender = new LeaderAppender(sessions, serviceLink, () => changes.oldestAppVersion);
+    this.#leaderAppender = new LeaderAppender(sessions, serviceLink, changes);
     this.#storageReserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
     this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.memberPositions, queries: this.#queries });
 

@@ -19,6 +19,9 @@ export const ENTRY_OVERHEAD_LENGTH: number = DATA_HEADER_BLOCK_LENGTH + SESSION_
  */
 export const QUERY_MARK = -0x51_55_45_52_59;
 
+/** The int32 after a timer event that continues a batch. Java Aeron and release 0.4.0 ignore it. */
+export const TIMER_BATCH_MARK = 0x48_43_54_42;
+
 /** The offset of the template id in a message header. The schema id follows, so one read gets both. */
 const TEMPLATE_ID_OFFSET = 2;
 const SESSION_MESSAGE_IDS = CLUSTER_SCHEMA.messages.SessionMessageHeader.templateId | (CLUSTER_SCHEMA.id << 16);

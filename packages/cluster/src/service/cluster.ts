@@ -211,8 +211,8 @@ export class Cluster {
 
   /**
    * Schedules a timer, or moves the timer that already has this id. When the timer expires, its event goes through the
-   * log to `onTimerEvent`. A moved or cancelled timer has no event at its old deadline. There are two exceptions: the
-   * callback of one timer can't stop another that is due by its `timestamp`, and a Java leader may be too late.
+   * log to `onTimerEvent`. A moved or cancelled timer has no event at its old deadline. That holds only once all
+   * members run this implementation, from 0.5.0 on.
    *
    * @param correlationId any 64-bit integer.
    * @param deadline cluster time, as an integer in the unit `timeUnit`. A timer at `Infinity` never expires.
@@ -231,6 +231,7 @@ export class Cluster {
     this.#callbacks.requireEntry('cancelTimer');
     checkFields(CLUSTER_FIELD_TYPES.CancelTimer, { correlationId });
     this.#ioObserver.onOutput('cancelTimer', correlationId);
+    this.#link.timerBatch.onChange(correlationId, NEVER_EXPIRES, this.#state.logPosition);
     this.#link.post(new CancelTimerFlyweight(), { correlationId });
   }
 

@@ -82,7 +82,8 @@ export class LogEntries {
         this.#advanceToEntry(header, event);
         this.versions.check(header.position);
         const id = exactValue(correlationIdExact);
-        callbacks.applyEntry('onTimerEvent', id, () => service.onTimerEvent?.(id, timestamp));
+        const isDue = dependencies.link.timerBatch.isDue(event, header);
+        callbacks.applyEntry('onTimerEvent', id, () => (isDue ? service.onTimerEvent?.(id, timestamp) : undefined));
       },
       SessionOpenEvent: (event, header) => this.#onSessionOpen(event, header),
       SessionCloseEvent: (event, header) => this.#onSessionClose(event, header),

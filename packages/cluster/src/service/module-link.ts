@@ -23,6 +23,7 @@ import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { cloneMessage } from '../protocol/clone-message.ts';
 import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { Claims } from './claims.ts';
+import { TimerBatch } from './timer-batch.ts';
 
 /** The buffer length that is enough for any request. The largest request is a cost report for 256 sessions. */
 const MAX_REQUEST_LENGTH = 8192;
@@ -37,6 +38,7 @@ export class ModuleLink {
   /** The buffer for `claim` calls. It is shared by all messages of the service, including those to clients. */
   readonly claims = new Claims();
   readonly hold = new ResponseHold();
+  readonly timerBatch = new TimerBatch();
   /** Whether the module understands messages that Java Aeron lacks. See docs/internals/consensus.md#time-and-timers. */
   hasExtendedProtocol = false;
   /** A longer message could never be appended to the log, and would block every leader. */
@@ -108,6 +110,7 @@ export class ModuleLink {
   }
 
   scheduleTimer(correlationId: number | bigint, deadline: number | bigint, logPosition: number): void {
+    this.timerBatch.onChange(correlationId, deadline, logPosition);
     if (this.hasExtendedProtocol) {
       this.post(new ScheduleTimerAtFlyweight(), { correlationId, deadline, logPosition });
     } else {

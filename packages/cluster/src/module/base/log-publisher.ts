@@ -14,13 +14,12 @@ import {
   ClusterTimeUnit,
   NewLeadershipTermEventFlyweight,
   SessionMessageHeaderFlyweight,
-  TimerEventFlyweight,
 } from '@aeron/codecs/internal-cluster';
 import { AeronError, AtomicBuffer } from '@aeron/core';
 import type { ClusterActionName } from '../../consensus/inputs.ts';
 import { type ClusterMessageFields, MessageWriter } from '../../protocol/message-writer.ts';
 import { SessionBatch } from '../../protocol/session-batch.ts';
-import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
+import { SESSION_HEADER_LENGTH, TIMER_BATCH_MARK } from '../../protocol/session-header.ts';
 
 const MAX_OFFER_ATTEMPTS = 3;
 
@@ -114,15 +113,10 @@ export class LogPublisher {
     return this.#offer(bytes.length, bytes);
   }
 
-  appendTimer(fields: ClusterMessageFields<'TimerEvent'>): number | undefined {
-    const position = this.isEnding ? undefined : this.#tryClaim(TimerEventFlyweight.computeLength());
-    if (position !== undefined) {
-      new TimerEventFlyweight()
-        .wrapAndApplyHeader(this.#claim.uncheckedBuffer, this.#claim.uncheckedOffset)
-        .set(fields);
-      this.#claim.commit();
-    }
-    return position;
+  appendTimer(fields: ClusterMessageFields<'TimerEvent'>, continuesBatch = false): number | undefined {
+    const length = this.#writer.encode('TimerEvent', fields);
+    this.#writer.buffer.putInt32(length, TIMER_BATCH_MARK);
+    return this.isEnding ? undefined : this.#offer(length + (continuesBatch ? Int32Array.BYTES_PER_ELEMENT : 0));
   }
 
   appendAction(fields: {

@@ -117,20 +117,30 @@ export class MemberPositions {
   }
 }
 
+/** The first feature level of the releases that check a timer event which continues a batch. */
+const CHECKED_TIMERS_LEVEL = 4;
+
+interface MemberBuilds {
+  readonly oldestAppVersion: number;
+  readonly commonLevel: number | undefined;
+}
+
 /** Appends the entries that come from the leader itself: expired timers, and markers and messages from its services. */
 export class LeaderAppender {
   readonly #dependencies: SessionDependencies;
   readonly #serviceLink: ServiceLink;
   readonly #timerGate: TimerGate;
   readonly #markerLog: MarkerLog;
+  readonly #builds: MemberBuilds;
 
-  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, oldestAppVersion: () => number) {
+  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, builds: MemberBuilds) {
     const { clusterClock, publisher } = dependencies;
     this.#dependencies = dependencies;
     this.#serviceLink = serviceLink;
+    this.#builds = builds;
     this.#timerGate = new TimerGate((logPosition) => serviceLink.post('ServicePositionRequest', { logPosition }));
     this.#markerLog = {
-      oldestAppVersion,
+      oldestAppVersion: () => builds.oldestAppVersion,
       append: (marker) => publisher.appendMinReaderMarker({ ...marker, timestamp: clusterClock.time() }),
     };
   }
@@ -161,15 +171,21 @@ export class LeaderAppender {
   readonly #appendTimer = (correlationId: bigint, timestamp: number): number | undefined => {
     const { platform, publisher, state, view } = this.#dependencies;
     const { capabilities, reportsPositionOnRequest } = this.#serviceLink;
+    const event = { leadershipTermId: view.leadershipTermId, correlationId, timestamp };
     // A typed service keeps its timers in its state, and ignores the event of one that it has cancelled.
-    if (reportsPositionOnRequest && !capabilities.hasTypedCalls) {
-      const { servicePosition } = state.timers.expiries;
-      if (!this.#timerGate.admits(platform.clock.nanoTime(), timestamp, servicePosition, publisher.endPosition)) {
-        return undefined;
-      }
+    if (!reportsPositionOnRequest || capabilities.hasTypedCalls) {
+      return publisher.appendTimer(event);
     }
-    const { leadershipTermId } = view;
-    return publisher.appendTimer({ leadershipTermId, correlationId, timestamp });
+    const gate = this.#timerGate;
+    const { endPosition } = publisher;
+    if (!gate.admits(platform.clock.nanoTime(), timestamp, state.timers.expiries.servicePosition, endPosition)) {
+      return undefined;
+    }
+    const level = this.#builds.commonLevel;
+    const position = publisher.appendTimer(event, gate.batchEnd === endPosition && (level ?? 0) >= CHECKED_TIMERS_LEVEL);
+    // While the level is unknown, each event is a batch of its own, which is right with any release.
+    gate.batchEnd = position === undefined || level === undefined ? gate.batchEnd : position;
+    return position;
   };
 
   readonly #appendMessage = ({ clusterSessionId, payload }: PendingServiceMessage): number | undefined => {

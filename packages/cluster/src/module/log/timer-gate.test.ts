@@ -20,6 +20,7 @@ it('pauses the log, and asks once for each end of the log, until the services ha
 it('admits all timers that were due in one pause, and then lets the log run four times as long', () => {
   const { gate } = pausedGate();
   gate.admits(2 * MS, 102, 64, 64);
+  gate.batchEnd = 640;
   gate.endPass(2 * MS, 102, 102);
   expect([gate.admits(3 * MS, 103, 64, 640), gate.isPausing]).toEqual([true, true]);
   gate.endPass(3 * MS, 103, 103);
@@ -50,9 +51,17 @@ it('admits a timer during the run if the services have applied everything, and p
 it('ends the pause although more timers have become due during it', () => {
   const { gate } = pausedGate();
   gate.admits(MS, 101, 64, 64);
-  gate.admits(2 * MS, 102, 64, 64);
+  gate.batchEnd = 128;
+  gate.admits(2 * MS, 102, 64, 128);
   gate.endPass(2 * MS, 102, 102);
-  expect(gate.isPausing).toBe(false);
+  expect([gate.isPausing, gate.batchEnd]).toEqual([false, -1]);
+});
+
+it('waits for the services again if another entry has followed the last event', () => {
+  const { gate, requests } = pausedGate();
+  gate.admits(MS, 101, 64, 64);
+  gate.batchEnd = 128;
+  expect([gate.admits(2 * MS, 102, 64, 192), gate.isPausing, requests]).toEqual([false, true, [64, 192]]);
 });
 
 it('measures the run from the length of the last pause alone', () => {

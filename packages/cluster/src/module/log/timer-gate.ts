@@ -11,6 +11,8 @@ const MAX_RUN_NS = 100e6;
 export class TimerGate {
   /** Whether no other entries may be appended. */
   isPausing = false;
+  /** The position after the last event of the current batch. Any other entry may change timers, and ends the batch. */
+  batchEnd = -1;
   readonly #requestPosition: (logPosition: number) => void;
   /** The cluster time at which the services had applied everything, while the timers due by then are appended. */
   #openedAt: number | undefined;
@@ -25,6 +27,9 @@ export class TimerGate {
 
   /** Call it for each timer that is due. @returns whether its event may be appended now. */
   admits(nowNs: number, time: number, servicePosition: number, endPosition: number): boolean {
+    if (endPosition !== this.batchEnd) {
+      this.#openedAt = undefined;
+    }
     if (this.#openedAt === undefined && servicePosition >= endPosition) {
       this.#openedAt = time;
     }
@@ -51,6 +56,7 @@ export class TimerGate {
       this.#nextPauseNs = nowNs + Math.min(RUN_TO_PAUSE_RATIO * (nowNs - this.#pausedAtNs), MAX_RUN_NS);
     }
     this.isPausing = false;
+    this.batchEnd = -1;
     this.#openedAt = undefined;
   }
 }

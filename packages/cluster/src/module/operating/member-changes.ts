@@ -133,6 +133,17 @@ export class MemberChanges {
     return oldest;
   }
 
+  /** The newest feature level that all known builds have; undefined until the in-sync followers have reported. */
+  get commonLevel(): number | undefined {
+    const { membership, view } = this.#dependencies;
+    if (this.#peers.inbox.hasJavaPeer) {
+      return 0;
+    }
+    const levels = membership.others.map(({ id }) => this.#builds.get(id)?.newestLevel ?? SUPPORTED_LEVELS.newestLevel);
+    const isKnown = view.inSyncFollowerIds.every((id) => this.#builds.has(id));
+    return isKnown ? Math.min(SUPPORTED_LEVELS.newestLevel, ...levels) : undefined;
+  }
+
   /** Runs the periodic maintenance. Must be called every few milliseconds. */
   poll(nowNs: number): void {
     this.#sendBuild(nowNs);
