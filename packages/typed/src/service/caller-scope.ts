@@ -16,7 +16,6 @@ import type { ServiceState } from '../state/service-state.ts';
 import type { PermissionCheck } from '../topics/service/topic-host.ts';
 import {
   type ClusterValues,
-  GUARDED_SOURCES_LEVEL,
   prepareGlobals,
   runDeterministically,
   runInUtc,
@@ -54,7 +53,7 @@ export class CallerScope {
     this.#deterministicValues = {
       nowMs: () => nowMsOf(cluster),
       random: () => cluster.random(),
-      isGuarded: () => state.scalars.featureLevel >= GUARDED_SOURCES_LEVEL,
+      featureLevel: () => state.scalars.featureLevel,
     };
     prepareGlobals();
     this.#callerContext = this.contextOf({ state: stateView });
@@ -112,12 +111,12 @@ export class CallerScope {
   }
 
   runAsCaller<Result>(caller: string, run: () => Result, isInLog = true): Result {
-    const { work } = this.#state;
+    const { scalars, work } = this.#state;
     this.#caller = caller;
     this.#isInLog = isInLog;
     work.begin(this.#rules.limits.maxWork);
     try {
-      const result = isInLog ? runDeterministically(this.#deterministicValues, run) : runInUtc(run);
+      const result = isInLog ? runDeterministically(this.#deterministicValues, run) : runInUtc(scalars.featureLevel, run);
       work.spend(0);
       return result;
     } finally {

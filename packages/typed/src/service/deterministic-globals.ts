@@ -6,29 +6,37 @@
  */
 import { realTime } from '@aeron/core/internal';
 import { currentTracer } from '@aeron/service-protocol/internal';
-import { guardRuntimeSources, notAllowedError } from './runtime-sources.ts';
+import { guardLocale, utcDateArguments } from './default-locale.ts';
+import { guardCopiedSources, guardRuntimeSources, notAllowedError } from './runtime-sources.ts';
 
 /** Below this feature level, a handler can use the sources of runtime-sources.ts, and its log must still replay. */
-export const GUARDED_SOURCES_LEVEL = 3;
+const GUARDED_SOURCES_LEVEL = 3;
+/** Below this feature level, handlers have the member's zone and locale, and a copy of a function has no guard. */
+const ONE_ENVIRONMENT_LEVEL = 4;
 
 export interface ClusterValues {
   nowMs(): number;
   random(): number;
-  /** Whether the sources of runtime-sources.ts are guarded too. */
-  isGuarded(): boolean;
+  featureLevel(): number;
 }
 
 const forbiddenFunction = (name: string, advice: string) => (): never => {
   throw notAllowedError(name, advice);
 };
 
-const REAL_VALUES: ClusterValues = { nowMs: realTime.epochMs, random: Math.random, isGuarded: () => false };
+const REAL_VALUES: ClusterValues = { nowMs: realTime.epochMs, random: Math.random, featureLevel: () => 0 };
 let currentValues = REAL_VALUES;
+/** The feature level of the query that is running, or 0. */
+let queryLevel = 0;
 
 const clusterNow = (): number => currentValues.nowMs();
 const clusterRandom = (): number => currentValues.random();
+const hasOneLocale = (): boolean => Math.max(queryLevel, currentValues.featureLevel()) >= ONE_ENVIRONMENT_LEVEL;
 const ClusterDate = new Proxy(Date, {
-  construct: (target, args, newTarget) => Reflect.construct(target, args.length > 0 ? args : [clusterNow()], newTarget),
+  construct(target, args, newTarget) {
+    const given = hasOneLocale() ? utcDateArguments(args) : args;
+    return Reflect.construct(target, given.length > 0 ? given : [clusterNow()], newTarget);
+  },
   apply: (target) => new target(clusterNow()).toString(),
   get: (target, key) => (key === 'now' ? clusterNow : Reflect.get(target, key)),
 });
@@ -53,11 +61,19 @@ const TRACER_METHODS = ['startSpan'];
 const SPAN_METHODS = ['addEvent', 'end'];
 let hasGuards = false;
 
-/** Call it before a service runs its first handler. A process that is only a client keeps its runtime as it is. */
+const valuesFrom = (level: number) => (): ClusterValues | undefined =>
+  currentValues.featureLevel() >= level ? currentValues : undefined;
+
+// A module may copy a function while it loads, so these guards can't wait for a service.
+guardRuntimeSources(valuesFrom(ONE_ENVIRONMENT_LEVEL));
+guardCopiedSources(valuesFrom(ONE_ENVIRONMENT_LEVEL));
+
+/** Call it before a service runs its first handler. */
 export function prepareGlobals(): void {
   if (!hasGuards) {
     hasGuards = true;
-    guardRuntimeSources(() => (currentValues.isGuarded() ? clusterNow : undefined));
+    guardRuntimeSources(valuesFrom(GUARDED_SOURCES_LEVEL));
+    guardLocale(hasOneLocale);
   }
 }
 
@@ -90,12 +106,17 @@ export function runDeterministically<Result>(current: ClusterValues, run: () => 
 }
 
 /** Runs a query or a check. It has the member's clock, but must agree with the commands on what day it is. */
-export function runInUtc<Result>(run: () => Result): Result {
+export function runInUtc<Result>(featureLevel: number, run: () => Result): Result {
+  const RealDate = Date;
   const { Now } = temporal;
+  queryLevel = featureLevel;
+  globalThis.Date = ClusterDate;
   temporal.Now = ClusterTemporalNow;
   try {
     return run();
   } finally {
+    queryLevel = 0;
+    globalThis.Date = RealDate;
     temporal.Now = Now;
   }
 }
@@ -111,7 +132,7 @@ function giveTracerRealGlobals(): void {
 /** A span measures its times with `performance.now()`, from the real value at its start. */
 function startRealSpan(startSpan: () => unknown): unknown {
   const span = withRealValues(startSpan);
-  wrapMethods(span, SPAN_METHODS, (call) => (currentValues.isGuarded() ? withRealValues(call) : call()));
+  wrapMethods(span, SPAN_METHODS, (call) => (currentValues.featureLevel() >= GUARDED_SOURCES_LEVEL ? withRealValues(call) : call()));
   return span;
 }
 

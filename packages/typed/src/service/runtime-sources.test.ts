@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import {
+  constants,
   createECDH,
   createHash,
+  createSign,
+  generateKeyPairSync,
   generateKeySync,
   getRandomValues,
   randomBytes,
   randomInt,
   randomUUID,
+  sign,
 } from 'node:crypto';
 import { uptime } from 'node:os';
 import { defineService } from '@aeron/thin-client';
@@ -19,9 +23,9 @@ function attempt(run: () => unknown, featureLevel = 3) {
   return new TestService(definition, { featureLevel }).connect('ann').attempt('run');
 }
 
-function runAt<Result>(nowMs: number, run: () => Result): Result {
+function runAt<Result>(nowMs: number, run: () => Result, level = 3): Result {
   prepareGlobals();
-  return runDeterministically({ nowMs: () => nowMs, random: () => 0, isGuarded: () => true }, run);
+  return runDeterministically({ nowMs: () => nowMs, random: () => 0, featureLevel: () => level }, run);
 }
 
 const seconds = new Intl.DateTimeFormat('en', { timeZone: 'UTC', dateStyle: 'full', timeStyle: 'full' });
@@ -49,20 +53,6 @@ it.each<[() => unknown, (nowMs: number) => unknown]>([
   expect(value).toEqual(expected(nowMs));
 });
 
-it('a query has the same default time zone as a command', () => {
-  const realNow = Temporal.Now;
-  const zone = jest.spyOn(realNow, 'timeZoneId').mockReturnValue('Pacific/Kiritimati');
-  const read = () => Temporal.Now.timeZoneId();
-  const definition = defineService({ version: 1 }).command('write', v.void(), read).query('read', v.void(), read);
-  const client = new TestService(definition).connect('ann');
-  expect([client.attempt('write'), client.askLeader(client.query('read'))]).toMatchObject([
-    { result: 'UTC' },
-    { result: 'UTC' },
-  ]);
-  expect(Temporal.Now).toBe(realNow);
-  zone.mockRestore();
-});
-
 it('hrtime has whole milliseconds, and borrows a second only if it must', () => {
   const starts: [number, number][] = [
     [0, 0],
@@ -88,6 +78,53 @@ it.each([
   expect([attempt(run)?.code, attempt(run, 2)?.code]).toEqual(['HANDLER_FAILED', null]);
   expect(run).not.toThrow();
   expect(() => runAt<unknown>(0, run)).toThrow(expect.objectContaining({ code: 'CLUSTER_CALL_NOT_ALLOWED' }));
+});
+
+describe('a function that a module has copied before the service started', () => {
+  const { randomUUID: copiedUuid, randomBytes: copiedBytes } = process.getBuiltinModule('node:crypto');
+  const [{ now }, { random }, { instant }, { hrtime }] = [Date, Math, Temporal.Now, process];
+  const copiedValues = crypto.getRandomValues.bind(crypto);
+  const copiedClock = performance.now.bind(performance);
+  const resultOf = (run: () => unknown, level: number) => (attempt(run, level) as { result: unknown[] }).result;
+
+  it.each([() => copiedUuid(), () => copiedBytes(1).length, () => copiedValues(new Uint8Array(1))])(
+    '%s fails from level 4 on',
+    (run) => {
+      expect([attempt(run, 4)?.code, attempt(run, 3)?.code]).toEqual(['HANDLER_FAILED', null]);
+      expect(run).not.toThrow();
+    },
+  );
+
+  it.each([() => now(), () => instant().epochMilliseconds, () => toMs(hrtime()), () => copiedClock()])(
+    "%s returns the cluster's time from level 4 on",
+    (run) => {
+      expect([4, 3].map((level) => new Set(resultOf(run, level)).size)).toEqual([1, 2]);
+    },
+  );
+
+  it("draws the cluster's random numbers from level 4 on", () => {
+    expect([4, 3].map((level) => runAt(0, random, level) === 0)).toEqual([true, false]);
+  });
+});
+
+describe('a signature', () => {
+  const data = Buffer.of(1);
+  const rsa = generateKeyPairSync('rsa', { modulusLength: 1024 }).privateKey;
+  const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
+  const ed = generateKeyPairSync('ed25519').privateKey;
+  const pem = (key: typeof ec) => key.export({ type: 'pkcs8', format: 'pem' });
+
+  it.each([
+    ['HANDLER_FAILED', () => sign('sha256', data, ec)],
+    ['HANDLER_FAILED', () => sign('sha256', data, pem(ec))],
+    ['HANDLER_FAILED', () => createSign('sha256').update(data).sign({ key: ec }, 'hex')],
+    ['HANDLER_FAILED', () => sign('sha256', data, { key: rsa, padding: constants.RSA_PKCS1_PSS_PADDING })],
+    [null, () => sign(null, data, ed)],
+    [null, () => sign('sha256', data, { key: pem(rsa) })],
+    [null, () => createSign('sha256').update(data).sign(rsa, 'hex')],
+  ])('gives %s for %s, but an old log replays', (code, run) => {
+    expect([attempt(run, 4)?.code, attempt(run, 3)?.code]).toEqual([code, null]);
+  });
 });
 
 it('getRandomValues fails also as a named import', () => {

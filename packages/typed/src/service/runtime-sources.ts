@@ -11,14 +11,15 @@ import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 
-/** Returns the cluster's clock while a guarded handler runs, and otherwise undefined. */
-type ClockLookup = () => (() => number) | undefined;
+/** Returns the cluster's values while a guarded handler runs, and otherwise undefined. */
+type Lookup = () => { nowMs(): number; random(): number } | undefined;
 type AnyFunction = (...args: never[]) => unknown;
 /** Runs in place of a function. `real` is bound to the receiver of the call. */
 type Substitute = (nowMs: number, real: (...args: unknown[]) => unknown, ...args: never[]) => unknown;
 
+const { RSA_PKCS1_PSS_PADDING } = crypto.constants;
 const MS_PER_SECOND = 1000;
-/** `getRandomValues` is missing, because it calls the method of the global `crypto`, which each handler replaces. */
+/** `getRandomValues` is missing, because it calls the method of the global `crypto`. */
 const SECRET_GENERATORS = [
   'randomBytes',
   'pseudoRandomBytes',
@@ -46,15 +47,14 @@ export function notAllowedError(name: string, advice: string): AeronError {
   );
 }
 
-/** Installs the guards in this thread. Call it once. */
-export function guardRuntimeSources(clusterClock: ClockLookup): void {
+function guardsFor(lookup: Lookup) {
   const guarded = (real: AnyFunction, substitute: Substitute): AnyFunction =>
     new Proxy(real, {
       apply(target, receiver, args) {
-        const nowMs = clusterClock();
-        return nowMs === undefined
+        const values = lookup();
+        return values === undefined
           ? Reflect.apply(target, receiver, args)
-          : substitute(nowMs(), target.bind(receiver) as never, ...(args as never[]));
+          : substitute(values.nowMs(), target.bind(receiver) as never, ...(args as never[]));
       },
     });
   /** Guards a method, or a getter. Other runtimes lack some of them. */
@@ -69,7 +69,12 @@ export function guardRuntimeSources(clusterClock: ClockLookup): void {
     guard(owner, name, () => {
       throw notAllowedError(label, 'create the value in the client, and pass it as input');
     });
+  return { guarded, guard, forbid };
+}
 
+/** Installs the guards in this thread. */
+export function guardRuntimeSources(lookup: Lookup): void {
+  const { guarded, guard, forbid } = guardsFor(lookup);
   // Each monotonic clock counts from the Unix epoch, so that differences and sums with `timeOrigin` stay right.
   const performancePrototype = Object.getPrototypeOf(performance);
   guard(performancePrototype, 'now', (nowMs) => nowMs);
@@ -117,6 +122,35 @@ export function guardRuntimeSources(clusterClock: ClockLookup): void {
   }
   forbid(URL, 'createObjectURL', 'URL.createObjectURL()');
   syncBuiltinESMExports();
+}
+
+/** Guards randomized signatures, and the functions that each handler replaces, which a module may have copied. */
+export function guardCopiedSources(lookup: Lookup): void {
+  const { guard, forbid } = guardsFor(lookup);
+  // These two are called too often for a proxy.
+  const [{ now }, { random }] = [Date, Math];
+  Date.now = () => lookup()?.nowMs() ?? now();
+  Math.random = () => lookup()?.random() ?? random();
+  const clock: object = globalThis.Temporal?.Now ?? {};
+  for (const name of Object.getOwnPropertyNames(clock)) {
+    guard(clock, name, (_, __, ...args) => Reflect.get(Temporal.Now, name)(...args));
+  }
+  for (const name of ['randomUUID', 'getRandomValues']) {
+    forbid(Object.getPrototypeOf(globalThis.crypto), name);
+  }
+  guard(crypto, 'sign', (_, sign, algorithm, data, key, ...rest) => sign(algorithm, data, fixedSigner(key), ...rest));
+  guard(crypto.Sign.prototype, 'sign', (_, sign, key, ...rest) => sign(fixedSigner(key), ...rest));
+  syncBuiltinESMExports();
+}
+
+/** @returns the key. @throws unless its signatures depend only on the data. */
+function fixedSigner(key: crypto.PrivateKeyInput): unknown {
+  const inner = key.key ?? key;
+  const { asymmetricKeyType: type = '' } = inner instanceof crypto.KeyObject ? inner : crypto.createPrivateKey(key);
+  if (!['ed25519', 'ed448', 'rsa'].includes(type) || Reflect.get(Object(key), 'padding') === RSA_PKCS1_PSS_PADDING) {
+    throw notAllowedError(`a randomized signature (keyType=${type})`, 'sign in the client, or with an Ed25519 key');
+  }
+  return key;
 }
 
 interface MeasureOptions {
