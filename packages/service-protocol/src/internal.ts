@@ -121,6 +121,7 @@ export {
   HELLO,
   type Hello,
   isList,
+  KEPT_FIELDS_LEVEL,
   MAX_LIST_COUNT,
   MAX_LIST_LENGTH,
   MAX_MESSAGE_LENGTH,

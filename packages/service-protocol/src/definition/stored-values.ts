@@ -40,9 +40,16 @@ export function storedValueOf(schema: Schema, value: unknown, maxLength: number)
  *
  * @param hasIdempotencyKey whether the call has an idempotency key. A retry must then have the same input, so defaults
  *   are not stored: a default such as the current time would differ.
+ * @param ignoredFields gets the paths of the ignored fields that the result still has.
  * @throws AeronError INVALID_ARGUMENT.
  */
-export function storedInputOf(schema: Schema, input: unknown, valueLabel: string, hasIdempotencyKey = false): unknown {
+export function storedInputOf(
+  schema: Schema,
+  input: unknown,
+  valueLabel: string,
+  hasIdempotencyKey = false,
+  ignoredFields?: string[],
+): unknown {
   const output = validate(schema, input, valueLabel);
   try {
     const plain = copier.copy(output, valueLabel, MAX_VALUE_LENGTH);
@@ -55,7 +62,9 @@ export function storedInputOf(schema: Schema, input: unknown, valueLabel: string
   } catch {
     // The output is not plain data, so there is no way to tell which input fields it uses. Store the entire input. If
     // the input is not plain data either, this copy throws too.
-    return copier.copy(input, valueLabel, MAX_VALUE_LENGTH);
+    const whole = copier.copy(input, valueLabel, MAX_VALUE_LENGTH);
+    ignoredFields?.push(...ignoredFieldsOf(schema, whole, output));
+    return whole;
   }
 }
 
@@ -73,6 +82,9 @@ export function ignoredFieldsOf(schema: Schema, input: unknown, output: unknown)
 
 /** Returns the first field that a handler's schema ignores and the caller's keeps, from the paths that each ignores. */
 export function lostFieldOf(byHandler: readonly string[], byCaller: readonly string[]): string | undefined {
+  if (byHandler.length === 0) {
+    return undefined;
+  }
   const junk = new Set(byCaller);
   const isJunk = (path: string): boolean =>
     path !== '' && (junk.has(path) || isJunk(path.slice(0, path.lastIndexOf('.'))));

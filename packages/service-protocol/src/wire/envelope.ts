@@ -35,6 +35,9 @@ export const MAX_LIST_COUNT = 1000;
  */
 export const NOT_LOGGED = 'not-logged';
 
+/** From this feature level on, a command can have `ignoredFields`. */
+export const KEPT_FIELDS_LEVEL = 4;
+
 export const HELLO = 0;
 export const COMMAND = 1;
 export const QUERY = 2;
@@ -56,6 +59,8 @@ export interface HandlerCall {
   readonly name: string;
   readonly trace: TraceContext | undefined;
   readonly input: unknown;
+  /** The paths of the input's fields that the caller's schema ignores. If set, the handler must get all others. */
+  readonly ignoredFields?: readonly string[] | undefined;
 }
 
 /**
@@ -83,8 +88,6 @@ export interface Command extends HandlerCall {
 
 export interface Query extends HandlerCall {
   readonly type: typeof QUERY;
-  /** The paths of the input's fields that the caller's schema ignores. If set, the handler must get all others. */
-  readonly ignoredFields?: readonly string[] | undefined;
 }
 
 export interface Status {
@@ -200,11 +203,14 @@ const IDEMPOTENCY_KEY_OR_STEP = field(
   (value) => value === null || isValidName(value) || (SINK_STEP_FIELD.accepts(value) && value.from < value.to),
 );
 const INPUT = field('any value, or none', () => true);
-const FIELD_PATHS = field('a list of paths, or none', (value) => value === undefined || Array.isArray(value));
+const FIELD_PATHS = field(
+  'a list of paths, or none',
+  (value) => value === undefined || (Array.isArray(value) && value.every((path) => typeof path === 'string')),
+);
 
 /** The fields of each request type. Unknown fields are rejected, as they could put arbitrary bytes in the log. */
 const FIELDS_BY_REQUEST_TYPE = new Map<unknown, readonly Field[]>([
-  [COMMAND, [COUNT, COUNT, COUNT, COUNT, IDEMPOTENCY_KEY_OR_STEP, CALL_NAME, INPUT]],
+  [COMMAND, [COUNT, COUNT, COUNT, COUNT, IDEMPOTENCY_KEY_OR_STEP, CALL_NAME, INPUT, FIELD_PATHS]],
   [QUERY, [COUNT, CALL_NAME, INPUT, FIELD_PATHS]],
   ...Object.entries(REQUEST_NAMES).map(
     ([type, name]) => [Number(type), Object.values(BUILT_IN_CALLS[name].fields)] as const,
@@ -246,6 +252,7 @@ type RequestFields =
       keyOrStep: string | SinkStep | null,
       name: CallName,
       input?: unknown,
+      ignoredFields?: readonly string[],
     ]
   | readonly [type: typeof QUERY, id: number, name: CallName, input?: unknown, ignoredFields?: readonly string[]]
   | readonly [type: typeof STATUS, id: number]
@@ -266,7 +273,8 @@ export function decodeRequest(message: unknown): Request | undefined {
       const step = typeof keyOrStep === 'string' || keyOrStep === null ? undefined : keyOrStep;
       const name = nameOf(callName);
       const trace = traceOf(callName);
-      return { type: COMMAND, id, clientId, secret, oldestPendingId, idempotencyKey, step, name, trace, input };
+      const { 0: type, 8: ignoredFields } = message;
+      return { type, id, clientId, secret, oldestPendingId, idempotencyKey, step, name, trace, input, ignoredFields };
     }
     case QUERY: {
       const [type, id, callName, input, ignoredFields] = message;
@@ -295,15 +303,15 @@ export function requestFields(request: Request): RequestFields {
   switch (request.type) {
     case COMMAND: {
       const { type, id, clientId, secret, oldestPendingId, idempotencyKey, step, name, trace, input } = request;
-      return appendOptional(
+      const fields = appendOptional(
         [type, id, clientId, secret, oldestPendingId, step ?? idempotencyKey, callNameOf(name, trace)],
         input,
       );
+      return appendOptional(fields, request.ignoredFields);
     }
     case QUERY: {
       const { id, name, trace, input, ignoredFields } = request;
-      const callName = callNameOf(name, trace);
-      return ignoredFields ? [QUERY, id, callName, input, ignoredFields] : appendOptional([QUERY, id, callName], input);
+      return appendOptional(appendOptional([QUERY, id, callNameOf(name, trace)], input), ignoredFields);
     }
     case HELLO:
       return [HELLO, request.id, request.protocolVersion, request.secret];
@@ -339,6 +347,9 @@ export function traceOf(callName: CallName): TraceContext | undefined {
 
 /** Returns undefined for a request that a member at this feature level would not understand, as for a malformed one. */
 export function withinFeatureLevel(request: Request | undefined, featureLevel: number): Request | undefined {
+  if (request?.type === COMMAND && request.ignoredFields !== undefined && featureLevel < KEPT_FIELDS_LEVEL) {
+    return undefined;
+  }
   const trace = request?.type === COMMAND || request?.type === QUERY ? request.trace : undefined;
   return trace === undefined || featureLevel >= TRACE_CONTEXT_LEVEL || hasOnlyTraceparent(trace) ? request : undefined;
 }

@@ -32,6 +32,7 @@ import {
   HELLO,
   ignoredFieldsOf,
   isList,
+  KEPT_FIELDS_LEVEL,
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
   NAME_RULE,
@@ -156,6 +157,8 @@ export interface SendRequestOptions
 export interface Registration {
   readonly id: number;
   readonly secret: number;
+  /** The cluster's level at the registration. It never falls while the registration is valid. */
+  readonly featureLevel: number;
 }
 
 export class Calls {
@@ -224,7 +227,7 @@ export class Calls {
     }
     this.#isRegistering = true;
     try {
-      const registration = this.registration ?? (await this.#hello(getOptions()));
+      const registration = this.registration ?? (await this.#hello(getOptions));
       const incarnationId = this.#transport.incarnationId();
       // Store the registration only after all waiting calls have resumed. Otherwise a new call could overtake them.
       while (this.#waiters.size > 0) {
@@ -239,11 +242,13 @@ export class Calls {
     }
   }
 
-  async #hello(options: SendRequestOptions): Promise<Registration> {
+  async #hello(getOptions: () => SendRequestOptions): Promise<Registration> {
     const { host } = this.#transport;
     const secret = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0); // 53 bits
     const hello = (id: number): Request => ({ type: HELLO, id, protocolVersion: PROTOCOL_VERSION, secret });
-    return { id: (await this.sendRequest(hello, 'registration', options)) as number, secret };
+    const id = (await this.sendRequest(hello, 'registration', getOptions())) as number;
+    const status = await this.sendRequest((id) => ({ type: STATUS, id }), 'registration', getOptions());
+    return { id, secret, featureLevel: (status as ServiceStatus).featureLevel };
   }
 
   /**
@@ -261,10 +266,11 @@ export class Calls {
   ): Promise<unknown> {
     const { idempotencyKey = null, step, trailingBytes, signal, timeoutMs: duration = DEFAULT_TIMEOUT_MS } = options;
     const timeoutMs = typeof duration === 'string' ? durationOptionMs('timeoutMs', duration) : duration;
+    const ignoredFields: string[] = [];
     let plain =
       schema === undefined
         ? input
-        : checkedInput(name, () => storedInputOf(schema, input, 'input', idempotencyKey !== null));
+        : checkedInput(name, () => storedInputOf(schema, input, 'input', idempotencyKey !== null, ignoredFields));
     if (idempotencyKey !== null && !isValidName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
@@ -292,6 +298,7 @@ export class Calls {
       const id = this.#nextId++;
       this.#advanceOldestPendingId(id);
       this.#lastBackloggedId = id - this.#oldestPendingId > BACKLOG_THRESHOLD ? id : this.#lastBackloggedId;
+      const hasFields = schema !== undefined && typeof plain === 'object';
       const fields = requestFields({
         type: COMMAND,
         id,
@@ -303,6 +310,7 @@ export class Calls {
         name,
         trace,
         input: plain,
+        ignoredFields: hasFields && registration.featureLevel >= KEPT_FIELDS_LEVEL ? ignoredFields : undefined,
       });
       // On a retry, the input was decoded from the previous attempt, so it already includes the trailing bytes.
       command =

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Holds a call back until the service version that defines its handler is active. An older handler would drop the
- * fields that it does not know, and still run. See docs/internals/typed-services.md#versions.
+ * Holds a call back until the service version that defines its handler is active. An older handler may give the
+ * same input another meaning. See docs/internals/typed-services.md#versions.
  *
- * The active version never falls within one incarnation of a cluster. So the client needs to see it only once, and the
- * members need no rule for this, whichever release they run.
+ * The active version never falls within one incarnation of a cluster. So the client needs to see it only once.
  */
 import { INT32_MAX, onAbort } from '@aeron/base/internal';
 import { CallError } from '@aeron/service-protocol/internal';

@@ -336,6 +336,8 @@ it('a command that has registered first reports the timeout that its caller gave
   const result = new Calls(transport).command('a', undefined, 1, { timeoutMs: 1000 }).catch(String);
   await fixture.pass(300);
   fixture.listener?.onFrame(encodeFrame(RESPONSE_FRAME, encode([0, null, 1])));
+  await fixture.pass(100);
+  fixture.listener?.onFrame(encodeFrame(RESPONSE_FRAME, encode([1, null, { featureLevel: 4 }])));
   await fixture.pass(2000);
   expect(await result).toContain('a: timed out waiting for a response from the cluster: timeoutMs=1000');
 });

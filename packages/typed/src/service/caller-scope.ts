@@ -14,12 +14,7 @@ import {
 import { reject } from '../machine/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import type { PermissionCheck } from '../topics/service/topic-host.ts';
-import {
-  type ClusterValues,
-  prepareGlobals,
-  runDeterministically,
-  runInUtc,
-} from './deterministic-globals.ts';
+import { type ClusterValues, prepareGlobals, runDeterministically, runInUtc } from './deterministic-globals.ts';
 import { requireKeptFields, validInputOf } from './valid-input.ts';
 
 const inputCopier = new FrozenCopier('handler');
@@ -116,7 +111,9 @@ export class CallerScope {
     this.#isInLog = isInLog;
     work.begin(this.#rules.limits.maxWork);
     try {
-      const result = isInLog ? runDeterministically(this.#deterministicValues, run) : runInUtc(scalars.featureLevel, run);
+      const result = isInLog
+        ? runDeterministically(this.#deterministicValues, run)
+        : runInUtc(scalars.featureLevel, run);
       work.spend(0);
       return result;
     } finally {
@@ -136,7 +133,7 @@ export class CallerScope {
     }
     const host = this.#isInLog ? undefined : this.#cluster.aeron.platform.host;
     const validInput = validInputOf(handler, input, limits.maxInputValues, host);
-    if (host !== undefined && ignoredFields !== undefined) {
+    if (ignoredFields !== undefined) {
       requireKeptFields(host, handler, { input, validInput, ignoredFields });
     }
     this.#requirePermission(name, inputPermissions.get(name), validInput);

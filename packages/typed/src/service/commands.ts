@@ -116,7 +116,7 @@ export class Commands {
    * @returns undefined for a late duplicate whose client no longer waits for the response.
    */
   #apply(session: ClientSession, command: Command, presetRejection?: StoredOutcome): PackedOutcome | undefined {
-    const { id, clientId, secret, oldestPendingId, idempotencyKey: key, step, name, input, trace } = command;
+    const { id, clientId, secret, oldestPendingId, idempotencyKey: key, step, name } = command;
     const { executor, replies, state } = this.#dependencies;
     const { clients, keys } = state;
     const { nowMs, rules } = executor;
@@ -149,13 +149,9 @@ export class Commands {
         return readOnlyRejection;
       }
       if (step !== undefined) {
-        return applySinkStep(this.#dependencies, session, step, () =>
-          executor.apply('commands', name, input, identity, trace),
-        );
+        return applySinkStep(this.#dependencies, session, step, () => this.#run(identity, command));
       }
-      return key === null
-        ? executor.apply('commands', name, input, identity, trace)
-        : this.#applyWithIdempotencyKey(identity, key, command);
+      return key === null ? this.#run(identity, command) : this.#applyWithIdempotencyKey(identity, key, command);
     };
     const execution = this.#listener.run(call, presetRejection === undefined ? apply : () => presetRejection);
     this.hasRun ||= execution.hasRun === true;
@@ -168,8 +164,13 @@ export class Commands {
     return outcome;
   }
 
+  #run(identity: string, { name, input, trace, ignoredFields }: Command): Execution {
+    return this.#dependencies.executor.apply('commands', name, input, identity, trace, ignoredFields);
+  }
+
   /** Applies a command that has an idempotency key, unless an earlier call has used that key. */
-  #applyWithIdempotencyKey(identity: string, key: string, { name, input, trace }: Command): Execution {
+  #applyWithIdempotencyKey(identity: string, key: string, command: Command): Execution {
+    const { name, input } = command;
     const { executor, state } = this.#dependencies;
     const { keys } = state;
     const { rules, nowMs } = executor;
@@ -201,7 +202,7 @@ export class Commands {
       const details = `keyMemoryBytes=${keyMemoryBytes} keyTtlMs=${keyTtlMs}`;
       return rejection('LIMIT_REACHED', `this caller's memory quota for idempotency keys is exhausted: ${details}`);
     }
-    const execution = executor.apply('commands', name, input, identity, trace);
+    const execution = this.#run(identity, command);
     // Don't store the key if the handler did not run or hit a limit or a full disk, so that a retry can succeed.
     if (!execution.hasRun || execution.outcome.code === 'LIMIT_REACHED' || execution.outcome.code === 'DISK_FULL') {
       return execution;

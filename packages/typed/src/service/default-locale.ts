@@ -39,7 +39,9 @@ export function guardLocale(isActive: () => boolean): void {
     });
   };
   const { prototype } = Date;
-  for (const name of DATE_FIELDS.flatMap((field) => [`get${field}`, `set${field}`]).filter((each) => each in prototype)) {
+  for (const name of DATE_FIELDS.flatMap((field) => [`get${field}`, `set${field}`]).filter(
+    (each) => each in prototype,
+  )) {
     const inUtcZone: Method = Reflect.get(prototype, name.replace('et', 'etUTC'));
     replace(prototype, name, (date, args) => Reflect.apply(inUtcZone, date, args));
   }

@@ -132,7 +132,9 @@ function giveTracerRealGlobals(): void {
 /** A span measures its times with `performance.now()`, from the real value at its start. */
 function startRealSpan(startSpan: () => unknown): unknown {
   const span = withRealValues(startSpan);
-  wrapMethods(span, SPAN_METHODS, (call) => (currentValues.featureLevel() >= GUARDED_SOURCES_LEVEL ? withRealValues(call) : call()));
+  wrapMethods(span, SPAN_METHODS, (call) =>
+    currentValues.featureLevel() >= GUARDED_SOURCES_LEVEL ? withRealValues(call) : call(),
+  );
   return span;
 }
 

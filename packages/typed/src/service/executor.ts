@@ -107,6 +107,7 @@ export class Executor implements TopicHost {
     input: unknown,
     caller = '',
     trace?: TraceContext,
+    ignoredFields?: readonly string[],
   ): Execution {
     const handler = this.rules[kind].get(name);
     if (handler === undefined) {
@@ -120,7 +121,7 @@ export class Executor implements TopicHost {
     tables.begin();
     let execution: Execution;
     try {
-      const run = () => this.#call(handler, this.#context, input, isCommand ? name : undefined);
+      const run = () => this.#call(handler, this.#context, input, isCommand ? name : undefined, ignoredFields);
       execution = successfulExecution(this.#scope.runAsCaller(caller, run));
       this.#effects.requireCapacity(isCommand, tables.heapBytes - heapBytes);
     } catch (thrown) {

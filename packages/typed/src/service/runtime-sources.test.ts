@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { execFileSync } from 'node:child_process';
 import {
   constants,
   createECDH,
@@ -13,6 +14,7 @@ import {
   sign,
 } from 'node:crypto';
 import { uptime } from 'node:os';
+import { join } from 'node:path';
 import { defineService } from '@aeron/thin-client';
 import * as v from 'valibot';
 import { prepareGlobals, runDeterministically } from './deterministic-globals.ts';
@@ -23,9 +25,9 @@ function attempt(run: () => unknown, featureLevel = 3) {
   return new TestService(definition, { featureLevel }).connect('ann').attempt('run');
 }
 
-function runAt<Result>(nowMs: number, run: () => Result, level = 3): Result {
+function runAt<Result>(nowMs: number, run: () => Result): Result {
   prepareGlobals();
-  return runDeterministically({ nowMs: () => nowMs, random: () => 0, featureLevel: () => level }, run);
+  return runDeterministically({ nowMs: () => nowMs, random: () => 0, featureLevel: () => 3 }, run);
 }
 
 const seconds = new Intl.DateTimeFormat('en', { timeZone: 'UTC', dateStyle: 'full', timeStyle: 'full' });
@@ -80,31 +82,27 @@ it.each([
   expect(() => runAt<unknown>(0, run)).toThrow(expect.objectContaining({ code: 'CLUSTER_CALL_NOT_ALLOWED' }));
 });
 
-describe('a function that a module has copied before the service started', () => {
-  const { randomUUID: copiedUuid, randomBytes: copiedBytes } = process.getBuiltinModule('node:crypto');
-  const [{ now }, { random }, { instant }, { hrtime }] = [Date, Math, Temporal.Now, process];
-  const copiedValues = crypto.getRandomValues.bind(crypto);
-  const copiedClock = performance.now.bind(performance);
-  const resultOf = (run: () => unknown, level: number) => (attempt(run, level) as { result: unknown[] }).result;
-
-  it.each([() => copiedUuid(), () => copiedBytes(1).length, () => copiedValues(new Uint8Array(1))])(
-    '%s fails from level 4 on',
-    (run) => {
-      expect([attempt(run, 4)?.code, attempt(run, 3)?.code]).toEqual(['HANDLER_FAILED', null]);
-      expect(run).not.toThrow();
-    },
-  );
-
-  it.each([() => now(), () => instant().epochMilliseconds, () => toMs(hrtime()), () => copiedClock()])(
-    "%s returns the cluster's time from level 4 on",
-    (run) => {
-      expect([4, 3].map((level) => new Set(resultOf(run, level)).size)).toEqual([1, 2]);
-    },
-  );
-
-  it("draws the cluster's random numbers from level 4 on", () => {
-    expect([4, 3].map((level) => runAt(0, random, level) === 0)).toEqual([true, false]);
-  });
+it('a function that a module has copied before the service started is guarded from level 4 on', () => {
+  // Test files share their globals, so only a new process has seen no service.
+  const script = `
+    import { prepareGlobals, runDeterministically } from ${JSON.stringify(join(__dirname, 'deterministic-globals.ts'))};
+    const { randomUUID, randomBytes } = process.getBuiltinModule('node:crypto');
+    const [{ now }, { random }, { instant }, { hrtime }] = [Date, Math, Temporal.Now, process];
+    const [fill, clock] = [crypto.getRandomValues.bind(crypto), performance.now.bind(performance)];
+    prepareGlobals();
+    const secrets = [randomUUID, () => randomBytes(1), () => fill(new Uint8Array(1))];
+    const values = [now, random, () => instant().epochMilliseconds, () => hrtime()[0], clock];
+    const isGuarded = (featureLevel) => (run) => {
+      try {
+        return runDeterministically({ nowMs: () => 0, random: () => 0, featureLevel: () => featureLevel }, run) === 0;
+      } catch (error) {
+        return error.code;
+      }
+    };
+    console.log(JSON.stringify([4, 3].map((level) => [...secrets, ...values].map(isGuarded(level)))));`;
+  const output = execFileSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' });
+  const guarded = [...Array(3).fill('CLUSTER_CALL_NOT_ALLOWED'), ...Array(5).fill(true)];
+  expect(JSON.parse(output)).toEqual([guarded, Array(8).fill(false)]);
 });
 
 describe('a signature', () => {

@@ -38,19 +38,16 @@ export function validInputOf(
   }
 }
 
-/** @throws Rejection NOT_READY if a query's schema ignores a field that is not among the caller's `ignoredFields`. */
+/** @throws Rejection NOT_READY if the schema ignores a field that is not among the caller's `ignoredFields`. */
 export function requireKeptFields(
-  host: Interrupter,
+  host: Interrupter | undefined,
   { schema }: Handler,
-  query: { input: unknown; validInput: unknown; ignoredFields: readonly string[] },
+  { input, validInput, ignoredFields }: { input: unknown; validInput: unknown; ignoredFields: readonly string[] },
 ): void {
-  const { input, validInput, ignoredFields } = query;
-  const field = lostFieldOf(
-    runWithTimeout(host, input, () => ignoredFieldsOf(schema, input, validInput)),
-    ignoredFields,
-  );
+  const find = (): string[] => ignoredFieldsOf(schema, input, validInput);
+  const field = lostFieldOf(host === undefined ? find() : runWithTimeout(host, input, find), ignoredFields);
   if (field !== undefined) {
-    reject('NOT_READY', `this member has other code for the query, which would ignore a field: field=input${field}`);
+    reject('NOT_READY', `the service has other code for this call, which would ignore a field: field=input${field}`);
   }
 }
 

@@ -340,3 +340,12 @@ describe('at a full disk', () => {
     expect([passCountOf(ann, [take, take], FULL), passCountOf(ann, [take], FULL)]).toEqual([20, 3]);
   });
 });
+
+it('a command with a list of ignored fields is malformed before feature level 4, as in 0.4.0', () => {
+  const definition = defineService({ version: 1 }).command('put', v.object({}), () => 1);
+  const codes = [3, 4].map((featureLevel) => {
+    const client = new TestService(definition, { featureLevel }).connect('ann');
+    return client.log(client.command('put', { a: 1 }, { ignoredFields: ['.a'] })).outcome?.code;
+  });
+  expect(codes).toEqual(['INVALID_MESSAGE', null]);
+});

@@ -182,7 +182,10 @@ export class LeaderAppender {
       return undefined;
     }
     const level = this.#builds.commonLevel;
-    const position = publisher.appendTimer(event, gate.batchEnd === endPosition && (level ?? 0) >= CHECKED_TIMERS_LEVEL);
+    const position = publisher.appendTimer(
+      event,
+      gate.batchEnd === endPosition && (level ?? 0) >= CHECKED_TIMERS_LEVEL,
+    );
     // While the level is unknown, each event is a batch of its own, which is right with any release.
     gate.batchEnd = position === undefined || level === undefined ? gate.batchEnd : position;
     return position;
