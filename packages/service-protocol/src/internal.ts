@@ -201,6 +201,8 @@ export {
   encodeRecord,
   hasDueTimeAt,
   headersLengthOf,
+  INPUT_HEADER,
+  inputHashOf,
   isPackedAt,
   keyAndValueOf,
   keyHashOf,

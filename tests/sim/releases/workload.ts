@@ -87,6 +87,11 @@ async function useConsumers(cluster: SimulatedCluster, client: Client, name: str
   const topic = await client.topic(name, { schema: v.string() });
   const publish = (index: number) => topic.publish(`${name}-${index}`, { id: `id${index % 5}`, headers: { a: 'b' } });
   await Promise.all([...range(8), 0].map((index) => attempt(publish(index)))); // ids are repeated and reused
+  let stamp = 0;
+  const stamped = await client.topic(`${name}-stamped`, {
+    schema: v.object({ stamp: v.optional(v.number(), () => ++stamp) }),
+  });
+  await Promise.all(range(2).map(() => attempt(stamped.publish({}, { id: 'retried' })))); // its defaults differ
   const stop = new AbortController();
   const sinking = topic.sink('intake', client.place, { signal: stop.signal });
   const loop = follow((signal) => topic.consume('journal', { signal }));

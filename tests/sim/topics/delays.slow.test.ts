@@ -43,7 +43,7 @@ it('each kind of reader gets each message once, in order, when it is due', () =>
   });
 });
 
-it('a long delay can be ignored, skipped or abandoned, and a read with an end reports it', () =>
+it('a long delay can be ignored, skipped or abandoned, and each reader reports it', () =>
   run(
     async ({ client, cluster, reports }) => {
       const topic = await client.topic('mails');
@@ -57,7 +57,7 @@ it('a long delay can be ignored, skipped or abandoned, and a read with an end re
       const consumer = follow((signal) => topic.consume('postman', { signal }));
       await cluster.advance(1000);
       expect(await topic.consumers()).toMatchObject([{ offset: 1 }]);
-      expect(reports).toEqual([expect.stringContaining('topic=mails offset=1')]);
+      expect(reports).toEqual(Array(2).fill(expect.stringContaining('topic=mails offset=1')));
       await client.admin.skip('mails', 'postman', 1);
       await cluster.advance(11_000);
       expect(consumer.items.map(({ offset }) => offset)).toEqual([0, 2]);

@@ -21,6 +21,8 @@ export const MAX_KEY_LENGTH = 255;
 export const MAX_HEADERS_LENGTH = 16 * 1024;
 /** Only the cluster may set headers whose names have this prefix. */
 export const RESERVED_HEADER_PREFIX = 'aeron-';
+/** The hidden header with a hash of what the caller passed. It is not reserved, so members before 0.5.0 accept it. */
+export const INPUT_HEADER = 'aeron.input';
 export const NO_KEY = 0;
 export const NO_HEADERS: MessageHeaders = Object.freeze({});
 
@@ -204,7 +206,11 @@ export function hasDueTimeAt(records: Uint8Array, start: number): boolean {
   return ((records[start + 3] as number) & HAS_WAIT) !== 0;
 }
 
-function decodeHeaders(records: Bytes, start: number, end: number): MessageHeaders {
+export function inputHashOf(records: Bytes, start: number): string | undefined {
+  return decodeHeaders(records, headersStartOf(records, start), valueStartOf(records, start), '')[INPUT_HEADER];
+}
+
+function decodeHeaders(records: Bytes, start: number, end: number, hiddenName = INPUT_HEADER): MessageHeaders {
   const entries: [string, string][] = [];
   for (let position = start; position < end;) {
     const nameStart = position + HEADER_PREFIX_LENGTH;
@@ -212,7 +218,7 @@ function decodeHeaders(records: Bytes, start: number, end: number): MessageHeade
     position = textStart + uint16At(records, position + 1);
     entries.push([records.toString('utf8', nameStart, textStart), records.toString('utf8', textStart, position)]);
   }
-  return Object.fromEntries(entries);
+  return Object.fromEntries(entries.filter(([name]) => name !== hiddenName));
 }
 
 /**

@@ -138,9 +138,9 @@ export class Fetcher {
     if (isLong) {
       this.#discardReads();
     }
-    if (isLong && this.#endOffset !== NO_TIMEOUT && !this.#hasWarnedOfDelay) {
+    if (isLong && !this.#hasWarnedOfDelay) {
       this.#hasWarnedOfDelay = true;
-      const text = withFields`a read waits for a delayed message before its end: topic=${topic} offset=${offset} waitMs=${waitMs}. To get it now, set ignoreDelays (--ignore-delays)`;
+      const text = withFields`a reader waits for a delayed message: topic=${topic} offset=${offset} waitMs=${waitMs}. To get it now, set ignoreDelays (--ignore-delays)`;
       link.warn('MESSAGE_DELAYED', text);
     }
     const sleepMs = Math.min(waitMs, MAX_HOLD_MS);

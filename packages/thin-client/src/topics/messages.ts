@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Messages as applications see them, and the conversion between their values and records. */
 
-import { type Bytes, type Duration, isValidName } from '@aeron/base/internal';
+import { type Bytes, type Duration, hashOfKey, isValidName } from '@aeron/base/internal';
 import {
   BYTES,
   CallError,
@@ -12,6 +12,8 @@ import {
   encodeRecord,
   errorMessageOf,
   headersLengthOf,
+  INPUT_HEADER,
+  isSame,
   MAX_HEADERS_LENGTH,
   MAX_KEY_LENGTH,
   MAX_RECORD_LENGTH,
@@ -20,6 +22,7 @@ import {
   RESERVED_HEADER_PREFIX,
   recyclableCopyOf,
   type Schema,
+  storedInputOf,
   storedValueOf,
   type TraceContext,
   validate,
@@ -185,11 +188,12 @@ export function encodeMessage(
   if (schema === VERBATIM) {
     return recyclableCopyOf(plainBytes(input));
   }
+  const value = schema && checkedValue(schema, input);
   const fields = {
     key: key === undefined ? key : checkedShortString('key', key),
     id: id === undefined ? id : checkedShortString('id', id),
-    headers: checkedHeaders(headers),
-    value: schema === undefined ? plainBytes(input) : packedBytes(schema, input),
+    headers: checkedHeaders(headers, schema && id && hashOfInput(schema, input, value)),
+    value: schema === undefined ? plainBytes(input) : encode(value),
     isPacked: schema !== undefined,
     delayMs: delay === undefined ? delay : parseBoundedDurationMs('delay', delay, 0),
     atMs: at === undefined ? at : parseTimeMs('at', at),
@@ -219,7 +223,7 @@ function plainBytes(value: unknown): Uint8Array {
   return value instanceof Uint8Array ? value : new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
 }
 
-function packedBytes(schema: Schema, input: unknown): Uint8Array {
+function checkedValue(schema: Schema, input: unknown): unknown {
   try {
     const value = storedValueOf(schema, input, MAX_RECORD_LENGTH);
     if (value === undefined) {
@@ -227,10 +231,22 @@ function packedBytes(schema: Schema, input: unknown): Uint8Array {
         'a message needs a value: value=undefined. For an empty message, publish null with a schema that accepts it',
       );
     }
-    return encode(value);
+    return value;
   } catch (error) {
     throw invalid(errorMessageOf(error), (error as Error | undefined)?.cause);
   }
+}
+
+/** Hashes what the caller passed. The stored value may have defaults, such as the time, that differ in a retry. */
+function hashOfInput(schema: Schema, input: unknown, value: unknown): string {
+  let passed = value;
+  try {
+    passed = isSame(value, input) ? value : storedInputOf(schema, input, 'value', true);
+  } catch {
+    // The input is not plain data, so only the schema's output can be compared.
+  }
+  const bytes = encode(passed);
+  return hashOfKey(bytes, 0, bytes.length).toString(36);
 }
 
 function checkedShortString(name: string, text: string): string {
@@ -242,9 +258,9 @@ function checkedShortString(name: string, text: string): string {
   return text;
 }
 
-function checkedHeaders(headers: MessageHeaders | undefined): MessageHeaders {
-  if (headers === undefined) {
-    return NO_HEADERS;
+function checkedHeaders(headers: MessageHeaders = NO_HEADERS, inputHash?: string): MessageHeaders {
+  if (headers === NO_HEADERS && inputHash === undefined) {
+    return headers;
   }
   if (Object.prototype.toString.call(headers) !== '[object Object]') {
     throw invalid(`headers must be a plain object: headers=${Object.prototype.toString.call(headers)}`);
@@ -258,9 +274,10 @@ function checkedHeaders(headers: MessageHeaders | undefined): MessageHeaders {
       throw invalid(`a header must be a well-formed string: header=${name} type=${typeof text}`);
     }
   }
-  const length = headersLengthOf(headers);
+  const all = inputHash === undefined ? headers : { ...headers, [INPUT_HEADER]: inputHash };
+  const length = headersLengthOf(all);
   if (length > MAX_HEADERS_LENGTH) {
     throw invalid(`the headers are too large: length=${length} maxLength=${MAX_HEADERS_LENGTH}`);
   }
-  return headers;
+  return all;
 }

@@ -128,6 +128,10 @@ export class TopicLink {
     return this.host.after(Math.min(Math.max(0, delayMs), 2 ** 31 - 1), run);
   }
 
+  sleep(durationMs: number): Promise<void> {
+    return new Promise((resolve) => this.host.after(durationMs, resolve, true));
+  }
+
   report(error: Error): void {
     this.host.report(error);
   }
@@ -171,7 +175,7 @@ export class TopicLink {
           );
         }
       }
-      await new Promise<void>((resolve) => this.host.after(DISK_FULL_RETRY_DELAY_MS, resolve, true));
+      await this.sleep(DISK_FULL_RETRY_DELAY_MS);
     }
   }
 
@@ -206,12 +210,8 @@ export class TopicLink {
           throw error;
         }
       }
-      await this.waitForRepair();
+      await this.sleep(REPAIR_RETRY_DELAY_MS);
     }
-  }
-
-  waitForRepair(): Promise<void> {
-    return new Promise((resolve) => this.after(REPAIR_RETRY_DELAY_MS, resolve));
   }
 
   /** Resolves a time, an age or a checkpoint to an offset. This needs a query, because commands can't read files. */

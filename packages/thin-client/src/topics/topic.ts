@@ -101,13 +101,7 @@ class TopicHandle {
         rejectUnknownOptions('publish', options, PUBLISH_OPTION_NAMES);
       }
       this.#link.requireLeader('publish');
-      const record = encodeMessage(
-        isSchema(this.#schemaOrEvents) ? this.#schemaOrEvents : undefined,
-        value,
-        options,
-        activeTrace(),
-      );
-      return this.#producerOf(this.name).publish(record, options);
+      return this.#producerOf(this.name).publish(this.#encode(value, options), options);
     } catch (error) {
       return this.#link.host.yielder.settleFairly(Promise.reject(error));
     }
@@ -246,13 +240,12 @@ class TopicHandle {
       throw invalid(`a handler can publish only to a topic that was opened by the same client: topic=${this.name}`);
     }
     rejectUnknownOptions('publish in a handler', options, HANDLER_PUBLISH_OPTIONS);
-    const record = encodeMessage(
-      isSchema(topic.#schemaOrEvents) ? topic.#schemaOrEvents : undefined,
-      value,
-      options,
-      activeTrace(),
-    );
-    return { topic: topic.name, record };
+    return { topic: topic.name, record: topic.#encode(value, options) };
+  }
+
+  #encode(value: unknown, options: PublishOptions) {
+    const schema = isSchema(this.#schemaOrEvents) ? this.#schemaOrEvents : undefined;
+    return encodeMessage(schema, value, options, activeTrace());
   }
 
   #consumerRef(consumer: string): { readonly topic: string; readonly consumer: string } {

@@ -71,7 +71,7 @@ export class IdempotencyKeys {
 
   get(scope: KeyScope, key: RecordKey): KeyRecord | undefined {
     const record = this.#queues.get(idOfScope(scope))?.records.get(key);
-    return record && keyRecordOf(record);
+    return record && { timeMs: record[0], callHash: record[1], outcome: record[2] };
   }
 
   add(scope: KeyScope, key: RecordKey, { timeMs, callHash, outcome }: KeyRecord): void {
@@ -184,8 +184,4 @@ function ownerUsageIndexOf({ accounts }: KeyQueue, owner: string): number {
   const index = emptyIndex >= 0 ? emptyIndex : accounts.length;
   accounts[index] = { owner, memoryLength: 0 };
   return index;
-}
-
-export function keyRecordOf([timeMs, callHash, outcome]: StoredRecord): KeyRecord {
-  return { timeMs, callHash, outcome };
 }

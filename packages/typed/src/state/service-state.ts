@@ -34,7 +34,7 @@ import {
 } from '@aeron/service-protocol/internal';
 import { WorkMeter } from '../machine/budgets.ts';
 import { CallerQuotas } from '../machine/caller-quotas.ts';
-import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../machine/idempotency-keys.ts';
+import { IdempotencyKeys, MAX_DROPS_PER_STEP } from '../machine/idempotency-keys.ts';
 import { QUEUE_OVERHEAD, RecordQueue, type StoredRecord } from '../machine/record-queue.ts';
 import {
   type Chunks,
@@ -374,7 +374,7 @@ class RegisteredClients {
   /** Returns the stored outcome of a command, if it is still retained. */
   responseOf({ responses }: RegisteredClient, id: number): Uint8Array | undefined {
     const record = id > responses.highestRank ? undefined : responses.get(id);
-    return record && keyRecordOf(record).outcome;
+    return record?.[2];
   }
 
   store({ identity, responses }: RegisteredClient, id: number, outcome: Uint8Array): void {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that create, configure, delete and publish to a topic. See docs/internals/typed-services.md#topics. */
 
+import { hashOfKey } from '@aeron/base/internal';
 import { updateCrc32 } from '@aeron/cluster/internal';
 import { assert } from '@aeron/core/internal';
 import {
@@ -11,6 +12,7 @@ import {
   type EffectiveRules,
   EVENTS_TOPIC,
   encode,
+  inputHashOf,
   keyAndValueOf,
   RESERVED_HEADER_PREFIX,
   RESOURCES,
@@ -41,6 +43,8 @@ const MAX_PUBLISH_COUNT = 10_000;
 
 /** From this feature level on, a message id is stored with a hash of its message. */
 const CONTENT_HASH_LEVEL = 3;
+/** From this feature level on, it is also stored with a hash of what its caller passed. */
+const INPUT_HEADER_LEVEL = 4;
 
 export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | 'declare' | 'delete' | 'publish'}`> = {
   'aeron.create'(call, { topic: name, settings: supplied }) {
@@ -198,22 +202,34 @@ function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, sup
       hasCapacity = true;
     }
     const firstOutcome = state.keys.get(scope, id)?.outcome;
-    const hash = state.topics.scalars.featureLevel >= CONTENT_HASH_LEVEL ? contentHashOf(supplied, start) : undefined;
+    const hashes = hashesOf(supplied, start, state.topics.scalars.featureLevel);
     if (firstOutcome !== undefined) {
-      const [offset, firstHash = hash] = [decode(firstOutcome)].flat();
-      duplicates.push({ index, offset: Number(offset), ...(firstHash !== hash && { differs: true }) });
+      const [offset, ...firstHashes] = [decode(firstOutcome)].flat();
+      const differs = isProvedDifferent(firstHashes, hashes, supplied, start);
+      duplicates.push({ index, offset: Number(offset), ...(differs && { differs }) });
       parts.push(supplied.subarray(partStart, start));
       partStart = recordEndOf(supplied, start);
     } else {
       const offset = topic.log.nextOffset + index - duplicates.length;
-      state.keys.add(scope, id, { outcome: encode(hash === undefined ? offset : [offset, hash]), callHash: 0, timeMs });
+      const outcome = encode(hashes.length === 0 ? offset : [offset, ...hashes]);
+      state.keys.add(scope, id, { outcome, callHash: 0, timeMs });
     }
   }
   return { records: partStart === 0 ? supplied : Buffer.concat([...parts, supplied.subarray(partStart)]), duplicates };
 }
 
 /** Headers and delays do not count, because a retry has another trace context, and may compute another due time. */
-function contentHashOf(records: Uint8Array, start: number): number {
+function hashesOf(records: Buffer, start: number, featureLevel: number): number[] {
   const [key, value] = keyAndValueOf(records, start);
-  return updateCrc32(updateCrc32(key.length, key), value) >>> 0;
+  const input = featureLevel >= INPUT_HEADER_LEVEL && inputHashOf(records, start);
+  const parts = featureLevel < CONTENT_HASH_LEVEL ? [] : input ? [value, Buffer.from(input)] : [value];
+  return parts.map((part) => updateCrc32(updateCrc32(key.length, key), part) >>> 0);
+}
+
+function isProvedDifferent(first: unknown[], [content, input]: number[], records: Buffer, start: number): boolean {
+  const [, value] = keyAndValueOf(records, start);
+  // An id from before an upgrade lacks hashes. Its value then proves nothing against one that a schema has changed.
+  const isChanged =
+    input !== undefined && inputHashOf(records, start) !== hashOfKey(value, 0, value.length).toString(36);
+  return (first[0] ?? content) !== content && (first[1] === undefined ? !isChanged : first[1] !== input);
 }

@@ -206,7 +206,7 @@ export class WaitingReaders {
     const { changed, ownerUsage } = state.topics;
     if (ownerUsage.hasFreedMemory) {
       ownerUsage.hasFreedMemory = false;
-      this.#markAllTopicsChanged();
+      this.#groupsByTopic.forEach((_, topic) => void changed.add(topic));
     }
     if (changed.size > 0 && this.#groupsByTopic.size > 0) {
       cluster.asQuery(() => {
@@ -281,12 +281,6 @@ export class WaitingReaders {
       this.#groupsByConsumer.set(consumer, groups);
     }
     group.consumer = consumer;
-  }
-
-  #markAllTopicsChanged(): void {
-    for (const topic of this.#groupsByTopic.keys()) {
-      this.#dependencies.state.topics.changed.add(topic);
-    }
   }
 
   /** Serves the readers of a changed topic. It checks each group of readers once, so idle readers cost very little. */

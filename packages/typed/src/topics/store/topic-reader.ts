@@ -201,11 +201,6 @@ export class TopicReader {
     };
   }
 
-  /** The time at which a retained message was stored. It is an estimate if the message is corrupt. */
-  timeMsAt(offset: number): number {
-    return this.#spanPartAt(offset).timeMs;
-  }
-
   /** The timestamp of the first retained message from `wantedOffset` on, or Infinity. Cached per `requester`. */
   firstTimestampFrom(wantedOffset: number, requester: object): number {
     const log = this.#log;
@@ -214,7 +209,7 @@ export class TopicReader {
       return Number.POSITIVE_INFINITY;
     }
     const known = lastTimestampByRequester.get(requester);
-    const timeMs = known?.offset === offset ? known.timeMs : this.timeMsAt(offset);
+    const timeMs = known?.offset === offset ? known.timeMs : this.#spanPartAt(offset).timeMs; // estimated if corrupt
     lastTimestampByRequester.set(requester, { offset, timeMs });
     return timeMs;
   }
