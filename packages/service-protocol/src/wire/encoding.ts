@@ -5,7 +5,7 @@
  */
 
 import { assert, type Bytes, skipPackedValues } from '@aeron/base/internal';
-import { Decoder, Encoder, ExtensionCodec } from '@msgpack/msgpack';
+import { Decoder, Encoder, type EncoderOptions, ExtensionCodec } from '@msgpack/msgpack';
 import { allocateBytes } from './byte-pool.ts';
 import { BYTES } from './bytes.ts';
 import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
@@ -22,6 +22,9 @@ const [UINT_8, UINT_16, UINT_32, UINT_64] = [0xcc, 0xcd, 0xce, 0xcf];
 const MAX_LIST_HEADER_LENGTH = 3;
 /** The maximum length of a response header: the array marker and the id. */
 export const RESPONSE_HEADER_LENGTH = 10;
+const MAX_STRING_HEADER_LENGTH = 5;
+/** Up to this length, a loop copies a string faster than a native call. */
+const MAX_LOOP_LENGTH = 50;
 const INITIAL_WRITER_CAPACITY = 64 * 1024;
 
 const extensionCodec = new ExtensionCodec();
@@ -36,8 +39,43 @@ extensionCodec.register({
     return BigInt(text);
   },
 });
-const encoder = new Encoder({ extensionCodec });
-const outcomeEncoder = new Encoder({ extensionCodec });
+
+/** The private members of the pinned library's encoder that `AsciiEncoder` uses. */
+interface EncoderInternals extends Pick<Encoder, 'encodeSharedRef'> {
+  pos: number;
+  bytes: Uint8Array;
+  ensureBufferSizeToWrite(length: number): void;
+  writeStringHeader(length: number): void;
+  encodeString(text: string): void;
+}
+
+/** Writes the same bytes as the library, which counts the bytes of each string in a slow loop before it copies them. */
+class AsciiEncoder extends (Encoder as unknown as new (options: EncoderOptions) => EncoderInternals) {
+  override encodeString(text: string): void {
+    const start = this.pos;
+    this.ensureBufferSizeToWrite(MAX_STRING_HEADER_LENGTH + text.length);
+    this.writeStringHeader(text.length);
+    const { bytes, pos } = this;
+    this.pos += text.length;
+    let isAscii = true;
+    if (text.length > MAX_LOOP_LENGTH) {
+      isAscii = textEncoder.encodeInto(text, bytes.subarray(pos, this.pos)).read === text.length;
+    } else {
+      for (let i = 0; i < text.length; i++) {
+        bytes[pos + i] = text.charCodeAt(i);
+        isAscii &&= text.charCodeAt(i) < 0x80;
+      }
+    }
+    if (!isAscii) {
+      this.pos = start;
+      super.encodeString(text);
+    }
+  }
+}
+
+const textEncoder = new TextEncoder();
+const encoder = new AsciiEncoder({ extensionCodec });
+const outcomeEncoder = new AsciiEncoder({ extensionCodec });
 /**
  * `keyDecoder: null` disables the cache of map keys. With the cache, the result for a key that is invalid UTF-8 depends
  * on what this member decoded earlier, so members could diverge.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { crc32 } from 'node:zlib';
+import { encode as libraryEncode } from '@msgpack/msgpack';
 import * as fc from 'fast-check';
 import { decode, encode, encodeWithTrailingBytes, PackedWriter } from './encoding.ts';
 import { decodeRequest, decodeResponse, requestFields, responseFields } from './envelope.ts';
@@ -153,6 +154,15 @@ describe('the envelope', () => {
     expect(decodeResponse(fields)).toEqual({ id: 9, outcome });
     expect(responseFields(9, outcome)).toStrictEqual(fields);
   });
+});
+
+it('strings are encoded as the library encodes them, at each length of their header', () => {
+  for (const length of [0, 30, 31, 49, 50, 51, 254, 255, 2047, 65_534, 65_535]) {
+    for (const other of ['', 'b', '\x7f', '\x80', 'é', '\u0100', '€', '😀', '\ud800']) {
+      const value = [{ [other + 'a'.repeat(length)]: 'a'.repeat(length) + other }, 1];
+      expect([length, other, Buffer.compare(encode(value), libraryEncode(value))]).toEqual([length, other, 0]);
+    }
+  }
 });
 
 it('the writer makes the bytes that the encoder makes of the same responses', () => {
