@@ -22,13 +22,7 @@ import {
   verifyRecording,
 } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import {
-  type ExclusivePublication,
-  errorString,
-  isRetryable,
-  type MessageBytes,
-  type MessageParts,
-} from '@aeron/client';
+import { type ExclusivePublication, errorString, isRetryable, type MessageBytes } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { ChannelUri, checkMessageNotNewer, formatVersion } from '@aeron/codecs/internal';
 import {
@@ -182,9 +176,14 @@ export class SnapshotWriter {
     this.recording = recording;
   }
 
-  /** Offers a message, and retries while back pressured. */
-  *write(message: MessageBytes | MessageParts): Task<void> {
-    for (let result = this.publication.offer(message); result < 0; result = this.publication.offer(message)) {
+  /** Offers messages together, and retries while back pressured. */
+  *write(messages: readonly MessageBytes[]): Task<void> {
+    for (let next = 0; next < messages.length;) {
+      const result = this.publication.offerBatch(messages, next);
+      if (result > 0) {
+        next += result;
+        continue;
+      }
       if (!isRetryable(result)) {
         throw new AeronError(
           'SNAPSHOT_FAILED',
@@ -199,7 +198,7 @@ export class SnapshotWriter {
   writeEntry([name, fields, payload]: SnapshotEntry): Task<void> {
     const length = this.#encoder.encode(name, fields);
     const bytes = this.#encoder.buffer.subarray(0, length);
-    return this.write(payload === undefined ? bytes : [bytes, payload]);
+    return this.write([payload === undefined ? bytes : Buffer.concat([bytes, payload])]);
   }
 }
 

@@ -45,9 +45,6 @@ const QUIET_NS = 100_000_000;
 const BLOCKING_LIMITS: CopyLimits = { maxBufferedBytes: 64 * 1024 ** 2, maxStepNs: 5_000_000 };
 /** The steps of a background snapshot are short, because each delays the log entries. */
 const BACKGROUND_LIMITS: CopyLimits = { maxBufferedBytes: 1024 ** 2, maxStepNs: 500_000 };
-/** The maximum number of messages and bytes that are written in one duty cycle. */
-const MESSAGES_PER_STEP = 64;
-const MAX_BYTES_PER_STEP = 256 * 1024;
 
 type SnapshotHead = Omit<NewSnapshot, 'bodyLengths' | 'writeBody'>;
 
@@ -227,13 +224,11 @@ export class ServiceSnapshots {
   /** Writes the messages of the service in short steps. */
   *#writeBody(writer: SnapshotWriter, copy: SnapshotCopy, logPosition: number): Task<void> {
     const { ioObserver, logger, service } = this.#dependencies;
-    const { publication } = writer;
     const subject = withFields`writing the snapshot: logPosition=${logPosition}`;
     const logProgress = logger.beginProgress('SNAPSHOT_PROGRESS', subject);
-    let stepStartPosition = publication.position;
-    for (const message of copy.drain()) {
-      logProgress(publication.position);
-      if (message === undefined) {
+    for (const messages of copy.drain()) {
+      logProgress(writer.publication.position);
+      if (messages === undefined) {
         yield 'AWAIT_COPY';
         continue;
       }
@@ -242,12 +237,12 @@ export class ServiceSnapshots {
           'the service has no onStart to read what onTakeSnapshot writes, so the snapshot could never be loaded';
         throw new AeronError('SNAPSHOT_FAILED', text);
       }
-      ioObserver.onSnapshotMessage(message);
-      yield* writer.write(message);
-      if (++this.#writtenCount >= MESSAGES_PER_STEP || publication.position - stepStartPosition >= MAX_BYTES_PER_STEP) {
-        stepStartPosition = publication.position;
-        yield 'WRITE'; // lets the member send its heartbeats
+      for (const message of messages) {
+        ioObserver.onSnapshotMessage(message);
       }
+      yield* writer.write(messages);
+      this.#writtenCount += messages.length;
+      yield 'WRITE'; // lets the member send its heartbeats
     }
   }
 }

@@ -18,6 +18,8 @@ export interface CopyLimits {
 /** Messages are written in batches of this size or age, because the archive wakes up and syncs for each batch. */
 const BATCH_BYTES = 256 * 1024;
 const MAX_BATCH_DELAY_NS = 50_000_000;
+/** This much is published at once in one duty cycle, so that the archive is not woken for each message. */
+const BLOCK_BYTES = 64 * 1024;
 /** The heap overhead per message. */
 const MESSAGE_OVERHEAD_BYTES = 64;
 const MESSAGES_PER_STEP = 4096;
@@ -34,7 +36,7 @@ export class SnapshotCopy {
   largestLength = 0;
   readonly #clock: Clock;
   readonly #limits: CopyLimits;
-  #messages: (string | Uint8Array)[] = [];
+  readonly #messages: (string | Uint8Array)[] = [];
   #bufferedLength = 0;
   #stepEndNs = 0;
   #stepMessageCount = 0;
@@ -62,20 +64,24 @@ export class SnapshotCopy {
     this.isComplete = true;
   }
 
-  /** Yields each message soon after it is copied, and undefined while there is nothing to write. */
-  *drain(): Generator<SnapshotMessage | undefined> {
+  /** Yields the messages in blocks soon after they are copied, and undefined while there is nothing to write. */
+  *drain(): Generator<readonly (string | Uint8Array)[] | undefined> {
     while (!this.isComplete || this.#messages.length > 0) {
       const dueNs = this.#clock.nanoTime() + MAX_BATCH_DELAY_NS;
       while (!this.isComplete && this.#bufferedLength < BATCH_BYTES && this.#clock.nanoTime() < dueNs) {
         yield undefined;
       }
-      const messages = this.#messages;
-      this.#messages = [];
-      for (let i = 0; i < messages.length; i++) {
-        const message = messages[i] as string | Uint8Array;
-        messages[i] = ''; // lets the garbage collector free the message once it is written
-        yield message;
-        this.#bufferedLength -= message.length + MESSAGE_OVERHEAD_BYTES;
+      // Popping lets the garbage collector free each message once it is written.
+      for (const messages = this.#messages.splice(0).reverse(); messages.length > 0;) {
+        const block: (string | Uint8Array)[] = [];
+        let length = 0;
+        while (messages.length > 0 && length < BLOCK_BYTES) {
+          const message = messages.pop() as string | Uint8Array;
+          block.push(message);
+          length += message.length + MESSAGE_OVERHEAD_BYTES;
+        }
+        yield block;
+        this.#bufferedLength -= length;
       }
     }
   }

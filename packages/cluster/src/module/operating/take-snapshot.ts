@@ -76,11 +76,7 @@ export function captureSnapshotSet(
       largestLength: body.reduce((max, { length }) => Math.max(max, length), 0),
       totalLength: body.reduce((total, { length }) => total + length, 0),
     },
-    *writeBody(writer) {
-      for (const message of body) {
-        yield* writer.write(message);
-      }
-    },
+    writeBody: (writer) => writer.write(body),
   };
   return storeSnapshotSet(dependencies, parts, {
     snapshotPoint,
