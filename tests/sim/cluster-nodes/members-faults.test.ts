@@ -136,6 +136,28 @@ it.each(pasts)(
     }),
 );
 
+it('a member whose record goes back to the time when it was alone hears of the others before it leads', () =>
+  run({ nodes: 1, allowsNodeFailures: true }, async (cluster, client) => {
+    const [initialMember] = cluster.nodes as [Node];
+    await count(client);
+    const older = initialMember.disk.copy('/data/cluster/member-state-0.dat');
+    await addVoter(cluster, client);
+    await addVoter(cluster, client);
+    await initialMember.stop();
+    const completed = await count(client);
+
+    initialMember.disk.restore(older);
+    initialMember.disk.delete('/data/cluster/member-state-1.dat');
+    const expectNoLead = () => expect(initialMember.role).not.toBe('LEADER');
+    initialMember.properties['aeron.cluster.bootstrap.delay'] = '6s';
+    cluster.partition(initialMember);
+    initialMember.start();
+    await cluster.throughout(3000, expectNoLead); // long enough to load the snapshots and win an election
+    cluster.heal();
+    await cluster.throughout(2000, expectNoLead);
+    await expectCount(cluster, completed);
+  }));
+
 it('a removed member that is started again does not repair a member with its old state', () =>
   run({ nodes: 2, allowsNodeFailures: true }, async (cluster, client) => {
     const [initialMember, removed] = cluster.nodes as [Node, Node];

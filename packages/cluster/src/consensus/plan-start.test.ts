@@ -149,7 +149,6 @@ describe('what member 1 with the disk id 10 does', () => {
   };
 
   it.each<[StartRule, Partial<StartInfo>, string]>([
-    ['ALONE', { ...ALONE, incarnationId: 9, hasListened: false }, 'wait'],
     ['OWN_INCARNATION', { ...ALONE, incarnationId: 9 }, 'continue 9'],
     ['OWN_INCARNATION', { incarnationId: 9, hasListened: false }, 'continue 9'],
     ['OWN_INCARNATION', { incarnationId: 9, missingData: 'CORRUPT' }, 'repair 9'],

@@ -234,9 +234,6 @@ type StartRuleCheck = (info: StartInfo) => StartPlan | false | undefined;
 const WAIT = { action: 'wait' } as const;
 
 const OWN_INCARNATION_RULES = {
-  // A sole voter first waits to be contacted, in case its disk reverted to a state from before other members were
-  // added. A member that is not the sole voter discovers added members when it requests votes.
-  ALONE: (info) => !info.hasListened && hasNoOtherVoters(info) && WAIT,
   OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, missingData }) =>
     incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'continue' : 'repair', incarnationId },
 } satisfies Record<string, StartRuleCheck>;

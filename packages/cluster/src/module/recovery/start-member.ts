@@ -130,7 +130,7 @@ export function* startMember(
   };
   const member = new StartingMember(disk, peers);
   yield* recoverDisk(disk, member);
-  member.close();
+  member.endWait();
   const { recording, startPosition } = yield* withPolling(
     archive,
     openLog(disk, member.logFormat, syncLevel !== undefined),
@@ -142,19 +142,21 @@ export function* startMember(
   const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, memberFiles.candidateTermId);
   yield* removeLostTerms(dependencies, plan.recovered);
   const { snapshots } = plan;
-  const recovered = {
+  const { commitPosition } = plan.recovered;
+  // The configuration can change until the member has finished listening.
+  const recovered = (): RecoveredState => ({
     ...plan.recovered,
     configuration: membership.configuration,
     quorumPosition: memberFiles.record.commitPosition,
     hasAwaitedMembers: member.hasAwaitedMembers,
     isRejoining: config.rejoinEnabled && memberFiles.record.isRejoining,
-  };
+  });
   dependencies.logger.log(
     'STATE_LOADED',
     withFields`the member is recovering from disk: snapshotPosition=${snapshots?.logPosition ?? 'none'} logPosition=${recording.position}`,
   );
-  const started = { archive, syncLevel, recording, recovered, ...peers };
-  counters.commitPosition.set(recovered.commitPosition);
+  const started = { archive, syncLevel, recording, ...peers };
+  counters.commitPosition.set(commitPosition);
   if (snapshots !== undefined) {
     dependencies.clusterClock.advanceTo(snapshotTime(dependencies, plan));
     const target = { state, logPosition: snapshots.logPosition, nowMs: platform.clock.nanoTime() / NS_PER_MS };
@@ -164,14 +166,15 @@ export function* startMember(
     dependencies.extension?.onSnapshotLoaded(body, versions);
   }
   if (dependencies.extension !== undefined) {
-    yield* withPolling(archive, dependencies.extension.connectArchive(archive));
-    return { ...started, isHelloSent: false, serviceMonitor: new ServiceMonitor(aeron.countersReader, []) };
+    yield* member.finish(dependencies.extension.connectArchive(archive));
+    const serviceMonitor = new ServiceMonitor(aeron.countersReader, []);
+    return { ...started, recovered: recovered(), isHelloSent: false, serviceMonitor };
   }
   const counter = yield* addRecoveryCounter(dependencies, plan);
   try {
-    const { logPosition, relevantIds } = yield* withPolling(archive, awaitServiceAcks(serviceAcks));
-    if (logPosition !== recovered.commitPosition) {
-      const details = withFields`logPosition=${logPosition} expected=${recovered.commitPosition}`;
+    const { logPosition, relevantIds } = yield* member.finish(awaitServiceAcks(serviceAcks));
+    if (logPosition !== commitPosition) {
+      const details = withFields`logPosition=${logPosition} expected=${commitPosition}`;
       throw new AeronError('CLUSTER', withFields`the services loaded a snapshot at an unexpected position: ${details}`);
     }
     const serviceMonitor = new ServiceMonitor(aeron.countersReader, relevantIds);
@@ -189,7 +192,7 @@ export function* startMember(
       dependencies.onError,
     );
     const hangDetector = new HangDetector(aeron.countersReader, relevantIds, dependencies);
-    return { ...started, serviceMonitor, serviceProgress, hangDetector, isHelloSent };
+    return { ...started, recovered: recovered(), serviceMonitor, serviceProgress, hangDetector, isHelloSent };
   } finally {
     counter.close();
   }

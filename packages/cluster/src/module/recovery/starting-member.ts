@@ -6,7 +6,7 @@
  * `join-incarnation.ts` and `repair-member.ts` execute that decision.
  */
 
-import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, type Task, until, withPolling } from '@aeron/core/internal';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { type LogStateQuery, type LogStateReport, NULL_VALUE } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
@@ -95,10 +95,20 @@ export class StartingMember {
     this.#respondToQueries();
   }
 
-  /** Must be called before the active member takes over. */
-  close(): void {
+  /**
+   * Runs the last task before the active member takes over. A sole voter listens meanwhile, in case its disk reverted
+   * to a state from before other members were added. Any other member discovers them when it requests votes.
+   */
+  *finish<Result>(task: Task<Result>): Task<Result> {
+    const isAlone = this.#disk.membership.voters.otherIds.length === 0;
+    // After the delay, a poll would report an empty log to the other members.
+    const poll = (): unknown => (isAlone && !this.#bootstrap.hasListened ? this.poll() : this.#disk.archive.poll());
+    const result = yield* withPolling({ poll }, task);
+    if (isAlone) {
+      yield* withPolling(this, this.listen());
+    }
     this.#configurations.close();
-    this.endWait();
+    return result;
   }
 
   /** Stops reporting that the member is waiting. Call it once enough members have replied. */
