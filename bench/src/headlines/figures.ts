@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The published figures: their names, and where the record has their values. */
-import { nameAtRate } from '../programs/tail/offered-rates.ts';
+import { nameAtRate, OFFERED_RATES } from '../programs/tail/offered-rates.ts';
 import { median, type Summary } from '../report/samples.ts';
 import { type Measurement, roundsOf } from './record.ts';
 
@@ -67,7 +67,7 @@ export function withTails(record: readonly Measurement[], figures: readonly Figu
       return [figure];
     }
     const { ours, peer } = compare(record, figure);
-    const perSecond = Math.min(ours.min, peer.min);
+    const perSecond = Math.max(OFFERED_RATES[0], Math.min(ours.min, peer.min));
     const nameOf = (what: string): string =>
       figure.name.replace('sustained throughput', `${what} at ${rounded(perSecond)}/s`);
     return [

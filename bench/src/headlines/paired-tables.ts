@@ -23,7 +23,7 @@ const ipc = figuresOf('awaited IPC stream', 'ordinary.ipc');
 const udp = figuresOf('awaited UDP stream', 'ordinary.udp');
 const cluster = figuresOf('200 awaited cluster calls', 'ordinary.cluster');
 
-export const ORDINARY = {
+const ORDINARY = {
   ipcMixed: ipc('mixed sizes', 'MB/s', 'mixed', 'megabytesPerSecond'),
   ipcCpu: ipc('CPU time per mixed message', 'µs', 'mixed', 'cpuUs'),
   ipcMedium: ipc('2 KiB', 'MB/s', '2048', 'megabytesPerSecond'),
@@ -38,8 +38,8 @@ export const ORDINARY = {
 
 const CLEAN = ofLink('no loss', CLEAN_LINK);
 export const LOSSY = ofLink('1 % loss', LOSSY_LINK);
-export const BACK_TO_BACK = ofTrips('back to back', '200.1');
-const PACED = ofTrips('one each ms', '200.1000');
+const BACK_TO_BACK = ofTrips('back to back', '200.1');
+export const PACED = ofTrips('one each ms', '200.1000');
 
 const atFullSpeed = figuresOf('full speed', 'subjects.rate');
 const atFixedRate = figuresOf('5,000 messages/s', 'subjects.latency');

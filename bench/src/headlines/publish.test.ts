@@ -26,7 +26,7 @@ const RECORD: readonly Measurement[] = [1, 2, 3, 4, 5].flatMap((round) =>
     job: id,
     values: {
       ...Object.fromEntries(NAMES.map((name) => [name, /java|nats|tcp|bbr/.test(id + name) ? 6 : round])),
-      sustainedRate: id === 'replicated.typed' && round === 2 ? 200 : 1000,
+      ...(id === 'replicated.typed' && round === 2 ? { 'p99Ms.1000': 101 } : {}),
     },
   })),
 );
@@ -66,14 +66,12 @@ describe('the published figures', () => {
   });
 
   it.each([
-    ['A stream', 'ours.mixed.cpuUs', 77, '77 µs of CPU time'],
-    ['On a 100 Mbit/s link', 'ours.mixed.100/30/50/1%.cpuPercent', 77, '77 % of a core'],
-    ['A round trip', 'event-loop-echo.200.1.cpuUs', 77, '77 µs of CPU time'],
-    ['Subjects', 'ours.mixed.memoryMiB', 42, '7 times its memory'],
-    ['A synced cluster', 'ours.2048.200.memoryMiB', 42, '7 times its memory. It sustains 1,000 calls/s'],
+    ['At full speed', 'ours.mixed.memoryMiB', 42, '7 times its memory'],
+    ['At 1,000 calls', 'ours.200.1000.cpuUs', 42, '7 times the CPU time'],
+    ['On a 100 Mbit/s link', 'ours.mixed.100/30/50/1%.cpuPercent', 42, "7 times BBR's CPU time"],
   ])('name the cost of the headline "%s"', (start, name, value, cost) => {
     const lines = publishedFiles(ROOT, withValues({ [name]: value }))['README.md']?.split('\n');
-    expect(lines?.find((line) => line.startsWith(`- ${start}`))).toContain(cost);
+    expect(lines?.find((line) => line.startsWith(`- **${start}`))).toContain(cost);
   });
 
   it('count a lower throughput as worse, and a lower latency as better', () => {
@@ -105,6 +103,7 @@ describe('the published figures', () => {
     ['a dirty tree', RECORD.with(0, { ...FIRST, isDirty: true }), 'uncommitted changes'],
     ['two commits', RECORD.with(0, { ...FIRST, commit: 'b' }), 'commit=b and a'],
     ['two machines', RECORD.with(0, { ...FIRST, machine: 'n' }), 'machine=n and m'],
+    ['a claim whose ranges overlap', withValues({ 'nats.mixed.messagesPerSecond': 5 }), 'side=nats'],
     ['quick runs', RECORD.map((each) => ({ ...each, isQuick: true })), '--quick'],
   ])('are rejected for a record with %s', (_, record, reason) => {
     expect(() => pageOf(record)).toThrow(reason);

@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Values } from '../contenders/program.ts';
+import { sustainedRateOf } from '../programs/tail/offered-rates.ts';
 
 export const RECORD_PATH = 'bench/results/headlines.json';
 export const MIN_ROUNDS = 5;
@@ -58,7 +59,8 @@ export function checkOrigins(origins: readonly Origin[]): void {
 export function roundsOf(record: readonly Measurement[], job: string, name: string): number[] {
   const length = Math.max(MIN_ROUNDS, ...record.map(({ round }) => round));
   return Array.from({ length }, (_, index) => {
-    const value = valuesOf(record, job, index + 1)?.[name];
+    const values = valuesOf(record, job, index + 1);
+    const value = values !== undefined && name === 'sustainedRate' ? sustainedRateOf(values) : values?.[name];
     if (typeof value !== 'number') {
       throw new Error(
         `each figure needs ${length} rounds; \`npm run bench -- --headlines --record\` adds the missing ones: ` +

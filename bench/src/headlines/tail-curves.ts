@@ -15,7 +15,7 @@ const SYSTEMS = {
 export interface Curve {
   readonly name: string;
   readonly sustainedRate: Summary;
-  /** For the rates that the system has sustained in most rounds. Any other round counts as an infinite time. */
+  /** For the rates that the system has kept up with in most rounds. Any other round counts as an infinite time. */
   readonly points: readonly { readonly perSecond: number; readonly p50: Summary; readonly p99: Summary }[];
 }
 
