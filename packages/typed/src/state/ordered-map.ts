@@ -255,7 +255,8 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
 
   /** Returns the entries as they are now, unaffected by later changes. */
   frozen(): Iterable<readonly [Key, Value]> {
-    return pairsOf(this.#byOrder.copy().follow() as Iterable<Entry<Key, Value>>);
+    const entries = this.#byOrder.copy().follow() as Generator<Entry<Key, Value>>;
+    return entries.map(({ key, value }) => [key, value] as const);
   }
 
   copy(): OrderedMap<Key, Value> {
@@ -274,12 +275,6 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
 /** Replaces the key NaN with `true`, because the B-tree library needs each key to be equal to itself. */
 function treeKey<Key>(key: Key): Key {
   return Number.isNaN(key) ? (true as Key) : key;
-}
-
-function* pairsOf<Key, Value>(entries: Iterable<Entry<Key, Value>>): Generator<readonly [Key, Value]> {
-  for (const { key, value } of entries) {
-    yield [key, value];
-  }
 }
 
 function comparatorOf(fields: readonly Field[]): Comparator<IndexPosition> {
