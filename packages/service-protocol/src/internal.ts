@@ -194,6 +194,7 @@ export {
 } from './wire/inspection.ts';
 export { allowsPlaintext } from './wire/plaintext-hosts.ts';
 export {
+  asDue,
   countRecords,
   type DecodedRecord,
   decodeRecord,
@@ -213,7 +214,6 @@ export {
   NO_HEADERS,
   NO_KEY,
   RESERVED_HEADER_PREFIX,
-  type RecordFields,
   rawIdOf,
   recordEndOf,
   type TopicTime,

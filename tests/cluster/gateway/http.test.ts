@@ -10,6 +10,7 @@ import { Child } from '../../support/child.ts';
 import { type HttpOptions, http, newKey, openHttp } from '../../support/gateway-http.ts';
 import { freeAddress } from '../../support/ports.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../../support/timeouts.ts';
+import { oldPublisherOf } from '../../support/topics/old-publisher.ts';
 import { until } from '../../support/until.ts';
 import { shop } from './shop.ts';
 
@@ -103,14 +104,30 @@ it('respects the encoding of a topic', async () => {
   expect((await ok('/topics/raw/messages')).messages).toMatchObject([{ value: { $bytes: '/w==' } }, { text: '[1]' }]);
 });
 
-it('gives a delayed message to pages and streams only when it is due', async () => {
+it('gives a delayed message its offset when it is due', async () => {
+  const publish = (query: string) => ok(`/topics/later/messages${query}`, 1, { headers: { 'idempotency-key': query } });
+  const results = [await publish('?delay=1h'), await publish('?delay=1h'), await publish('?key=now')];
+  expect(results).toEqual([
+    { offset: -1, isDuplicate: false },
+    { offset: -1, isDuplicate: true },
+    { offset: 0, isDuplicate: false },
+  ]);
+  const { next, messages } = await ok('/topics/later/messages');
+  expect([messages, await ok('/topics/later')]).toMatchObject([[{ key: 'now' }], { delayedCount: 1 }]);
+  await publish('?delay=100ms');
+  const [{ offset, timeMs, dueMs }] = (await ok(`/topics/later/messages?from=${next}&wait=30s`)).messages;
+  expect([offset, timeMs >= dueMs]).toEqual([1, true]);
+});
+
+it("gives an old client's delayed message to pages and streams only when it is due", async () => {
   const topic = await client.topic('delayed', { schema: v.number() });
   const stream = await follow('/topics/delayed/messages?from=start');
   const earlyCounts: number[] = [];
   const dueMs = Date.now() + 3000;
   stream.response.on('data', () => Date.now() < dueMs && earlyCounts.push(stream.fields('data').length));
   const options = [{}, { at: new Date(dueMs) }, {}, { delay: '1h' }, {}] as const;
-  await Promise.all(options.map((each, value) => topic.publish(value, each)));
+  const publish = await oldPublisherOf(client, topic.name, v.number());
+  await Promise.all(options.map((each, value) => publish(value, each)));
   const first = await ok('/topics/delayed/messages?limit=1');
   const second = await ok(`/topics/delayed/messages?from=${first.next}&wait=30s`);
   expect([second.messages, Date.now() >= dueMs]).toMatchObject([[{ value: 1 }, { value: 2 }], true]);

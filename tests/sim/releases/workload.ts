@@ -10,6 +10,7 @@ import { transportOf } from '@aeron/typed/client/open-client';
 import { CALL_NAMES, emptyLossOf, valid } from '@aeron/typed/service/fixtures/valid-inputs';
 import type { ServiceState } from '@aeron/typed/state/service-state';
 import * as v from 'valibot';
+import { oldPublisherOf } from '../../support/topics/old-publisher.ts';
 import { follow, range } from '../topics/fixture.ts';
 import { BATCH_LENGTH, connect } from './fixture.ts';
 
@@ -115,7 +116,10 @@ async function useWorkers(cluster: SimulatedCluster, client: Client, name: strin
   await Promise.all(range(12).map((index) => jobs.publish(index % 4 ? 'good' : 'bad', { key: `k${index % 3}` })));
   await jobs.publish('good', { delay: '1s' });
   await jobs.publish('good', { delay: '7d' });
-  const { offset } = await jobs.publish('deadly', { delay: '1h' });
+  await jobs.publish('good', { id: 'waits', at: new Date('2100-01-01') });
+  const publishAsOldClient = await oldPublisherOf(client, jobs.name);
+  await publishAsOldClient('good', { delay: '1s' });
+  const { offset } = await publishAsOldClient('deadly', { delay: '1h' });
   const startWorker = async () => {
     const worker = await connect(cluster, shop);
     const [input, output] = [await worker.topic(jobs.name), await worker.topic(`${name}-results`)];

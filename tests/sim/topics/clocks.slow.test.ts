@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A topic server whose wall clock is ahead for a while. See docs/internals/typed-services.md#clock-skew. */
+import { oldPublisherOf } from '../../support/topics/old-publisher.ts';
 import { range, run, type TopicsFixture, texts } from './fixture.ts';
 
 const DAY_MS = 86_400_000;
@@ -59,7 +60,8 @@ it('a job with `at` runs at its time once the clock is right again', () =>
       };
       const atMs = clock.epochMs() + 45_000;
       const stopFirst = await work();
-      await (await open()).publish('taken in before', { at: new Date(atMs) });
+      // A current client's message would be due by the wrong clock, and could not be taken out of the topic again.
+      await (await oldPublisherOf(await fixture.connect(), 'jobs'))('taken in before', { at: new Date(atMs) });
       await cluster.advance(500);
       await stopFirst();
       await restartWith(fixture, DAY_MS / 12);

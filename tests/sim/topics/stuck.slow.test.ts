@@ -4,6 +4,7 @@
  * docs/internals/typed-services.md#consumers.
  */
 import * as v from 'valibot';
+import { oldPublisherOf } from '../../support/topics/old-publisher.ts';
 import { variants } from '../../support/variants.ts';
 import { follow, run, tool } from './fixture.ts';
 
@@ -20,7 +21,7 @@ it('shows a waiting retry with its key, attempt, error and time, and as no overd
     await cluster.advance(500);
     stop.abort();
     await gone;
-    await topic.publish('later', { key: 'b', delay: '2h' });
+    await (await oldPublisherOf(client, 'hooks'))('later', { key: 'b', delay: '2h' });
     await cluster.advance(3000);
     expect(await topic.consumers()).toMatchObject([{ overdueMs: 0 }, { overdueMs: 0, delayedCount: 1 }]);
     await topic.publish('secret', { key: 'a' });
@@ -71,8 +72,9 @@ it('retries now and skips, without a dead letter', () =>
     const handle = ({ offset }: { offset: number }) =>
       seen.push(offset) && offset < 2 && Promise.reject(new Error('503'));
     void topic.work('sender', QUIET, handle).catch(() => undefined);
+    const publish = await oldPublisherOf(client, 'hooks');
     for (const options of [{ key: 'a' }, { key: 'b' }, { key: 'a' }, { delay: '1h' }, { delay: '1h' }]) {
-      await topic.publish('x', options);
+      await publish('x', options);
     }
     expect(await after(cluster.advance(0))).toEqual([undefined, [0, 1]]);
     expect(await after(admin.retryNow('hooks', 'sender', { offset: 1 }))).toEqual([1, [1]]);

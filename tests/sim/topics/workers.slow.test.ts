@@ -7,6 +7,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { SimulatedPlatform } from '@aeron/core/internal-testing';
 import type { Topic, TopicClient, WorkMessage } from '@aeron/topics';
 import * as v from 'valibot';
+import { oldPublisherOf } from '../../support/topics/old-publisher.ts';
 import { variants } from '../../support/variants.ts';
 import { follow, range, run, type TopicsFixture, texts } from './fixture.ts';
 
@@ -275,7 +276,8 @@ describe('a bad message harms only its key', () => {
         { ...QUIET, backoff: '1h' },
         ({ value }) => seen.push(`${value}`) === 1 && Promise.reject(1),
       );
-      await Promise.all([topic.publish('bad', { key: 'k' }), topic.publish('late', { delay: '1h' })]);
+      const publish = await oldPublisherOf(client, 't');
+      await Promise.all([publish('bad', { key: 'k' }), publish('late', { delay: '1h' })]);
       await cluster.advance(1500);
       await topic.publish('next', { key: 'k' });
       await Promise.race([working, drained(fixture, topic)]);
@@ -356,7 +358,7 @@ describe('a job', () => {
         seen.push([`${value}`, clock.epochMs() >= dueMs]);
         return `${value}` === 'at' && fail(new Error('fetch failed', { cause: new Error('no route') }));
       });
-      expect(await texts(topic.read({ ignoreDelays: true }), 3)).toEqual(['at', 'delay', 'now']);
+      expect(await texts(topic.read({ end: 'now' }))).toEqual(['now']);
       await cluster.until(() => seen.length === 1);
       await cluster.snapshot();
       const leader = await cluster.awaitLeader();

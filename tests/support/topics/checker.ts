@@ -42,6 +42,9 @@ const SURELY_KEPT_FRACTION = 0.5;
 /** The clocks of a run agree this well. */
 const CLOCK_TOLERANCE_MS = 100;
 
+/** The offset that a publish reports for a message that waits outside its topic. */
+const DELAYED = -1;
+
 interface LogLocation {
   readonly era: number;
   readonly offset: number;
@@ -114,6 +117,7 @@ class TopicCheck {
     this.#collectUnseen();
     this.#checkRemains();
     this.#checkProducers();
+    this.#checkDelays();
     this.#checkIds();
     this.#checkErrors();
     for (const loop of loops) {
@@ -132,7 +136,7 @@ class TopicCheck {
   /** Everything that any client received must fit one log. */
   #collect(seen: readonly Seen[]): void {
     for (const [call, { outcome, offset, ended }] of this.#publishes) {
-      if (outcome === 'stored') {
+      if (outcome === 'stored' && offset !== DELAYED) {
         this.#add({ call, era: this.#eraAt((ended as Moment).timeMs), offset: offset as number, timeMs: undefined });
       }
     }
@@ -174,7 +178,10 @@ class TopicCheck {
   #add(entry: Entry): void {
     const { call, era, offset, timeMs } = entry;
     const there = this.#byLocation.get(`${era} ${offset}`) ?? entry;
-    const same = this.#byCall.get(call) ?? entry;
+    const known = this.#byCall.get(call) ?? entry;
+    // A restore can go back to when a delayed message still waited. `#checkDelays` checks that it has one place then.
+    const isDueAgain = known.era !== era && this.#history.publishes[call]?.delayMs !== undefined;
+    const same = isDueAgain ? entry : known;
     if (there.call !== call) {
       this.#report('lost', `two messages have one offset: offset=${offset} calls=${there.call},${call}`);
     } else if (same.offset !== offset || same.era !== era) {
@@ -184,7 +191,7 @@ class TopicCheck {
     }
     there.timeMs ??= timeMs;
     this.#byLocation.set(`${era} ${offset}`, there);
-    this.#byCall.set(call, same === entry && there.call === call ? there : same);
+    this.#byCall.set(call, same === entry && there.call === call && era >= known.era ? there : known);
     this.#firstOffsets[era] = Math.min(this.#firstOffsets[era] as number, offset);
   }
 
@@ -201,14 +208,14 @@ class TopicCheck {
     const wasFull = keptLength > SURELY_KEPT_FRACTION * (maxBytes ?? keptLength / SURELY_KEPT_FRACTION);
     for (const entry of this.#byCall.values()) {
       const { call, era, offset } = entry;
-      const { outcome, ended } = this.#history.publishes[call] as Publish;
+      const { outcome, ended, offset: reported } = this.#history.publishes[call] as Publish;
       const timeMs = entry.timeMs ?? 0;
       const isOld = maxAge !== undefined && timeMs + maxAge <= at.timeMs + CLOCK_TOLERANCE_MS;
       const restore = this.#history.restores.find((_, index) => index >= era && !this.#isIn(entry, index + 1));
       const isExempt =
         restore === undefined
           ? remaining.has(call) || (offset < firstOffset && (isOld || wasFull))
-          : outcome !== 'stored' || (ended as Moment).step > restore.backupBegan.step;
+          : outcome !== 'stored' || reported === DELAYED || (ended as Moment).step > restore.backupBegan.step;
       if (!isExempt) {
         const cause = restore === undefined ? 'the topic lacks a message' : 'the backup lacks an earlier message';
         this.#report('lost', `${cause}: offset=${offset} call=${call} outcome=${outcome} firstOffset=${firstOffset}`);
@@ -218,8 +225,8 @@ class TopicCheck {
 
   #checkProducers(): void {
     const newest = new Map<number, Entry>();
-    for (const [call, { program }] of this.#publishes) {
-      const entry = this.#byCall.get(call);
+    for (const [call, { program, delayMs }] of this.#publishes) {
+      const entry = delayMs === undefined ? this.#byCall.get(call) : undefined;
       const before = newest.get(program);
       if (entry !== undefined && before !== undefined && (entry.era - before.era || entry.offset - before.offset) < 0) {
         const details = `program=${program} calls=${before.call},${call} offsets=${before.offset},${entry.offset}`;
@@ -231,11 +238,35 @@ class TopicCheck {
     }
   }
 
+  /** An acknowledged delayed message enters its topic once, and not early, unless a restore has gone back further. */
+  #checkDelays(): void {
+    const { restores } = this.#history;
+    const places = Map.groupBy(this.#entriesOf(restores.length), ({ call }) => call);
+    for (const [call, { outcome, offset, delayMs = 0, began, ended }] of this.#publishes) {
+      if (outcome !== 'stored' || offset !== DELAYED) {
+        continue;
+      }
+      const entries = places.get(call) ?? [];
+      const { step } = ended as Moment;
+      const isUndone = restores.some(({ backupBegan, at }) => backupBegan.step < step && step < at.step);
+      const mayBeAbsent = isUndone || this.#remains.firstOffset > 0 || began.timeMs + delayMs > this.#remains.at.timeMs;
+      if (entries.length === 0 && !mayBeAbsent) {
+        this.#report('lost', `a delayed message has not entered its topic: call=${call}`);
+      } else if (entries.filter((entry) => entry.offset >= this.#remains.firstOffset).length > 1) {
+        this.#report('doubled', `a delayed message has entered its topic twice: call=${call}`);
+      } else if (
+        entries.some(({ timeMs = Number.POSITIVE_INFINITY }) => timeMs + CLOCK_TOLERANCE_MS < began.timeMs + delayMs)
+      ) {
+        this.#report('early', `a delayed message has entered its topic before its time: call=${call}`);
+      }
+    }
+  }
+
   #checkIds(): void {
     const byId = new Map<string, Entry>();
     for (const entry of this.#entriesOf(this.#history.restores.length)) {
       const { id } = this.#history.publishes[entry.call] as Publish;
-      if (id !== undefined && byId.has(id)) {
+      if (id !== undefined && (byId.get(id) ?? entry).call !== entry.call) {
         this.#report('doubled', `two messages have one id: id=${id} offsets=${byId.get(id)?.offset},${entry.offset}`);
       }
       byId.set(id ?? '', entry);
@@ -248,7 +279,12 @@ class TopicCheck {
       const first = this.#at(era, offset);
       // Retention and a restore can remove a message that no client has seen.
       const remains = offset >= this.#remains.firstOffset && this.#isIn({ era, offset }, this.#history.restores.length);
-      const isWrong = first === undefined ? remains : this.#idOf(first) !== id;
+      const isWrong =
+        offset === DELAYED
+          ? !this.#publishes.some(([other, each]) => other !== call && each.id === id && each.delayMs !== undefined)
+          : first === undefined
+            ? remains
+            : this.#idOf(first) !== id;
       if (isWrong) {
         const details = `calls=${first?.call},${call} offset=${offset}`;
         this.#report('lost', `a message was dropped as the duplicate of another one: ${details}`);
@@ -288,8 +324,8 @@ class TopicCheck {
       return first.offset <= this.#remains.firstOffset || this.#eraAt(first.timeMs) < this.#history.restores.length;
     }
     if (from === 'now') {
-      const { outcome, ended } = this.#history.publishes[first.call] ?? {};
-      return isAtStandby || outcome !== 'stored' || (ended as Moment).step > began.step;
+      const { outcome, ended, offset } = this.#history.publishes[first.call] ?? {};
+      return isAtStandby || offset === DELAYED || outcome !== 'stored' || (ended as Moment).step > began.step;
     }
     if ('timeMs' in from) {
       const before = this.#at(this.#eraAt(first.timeMs), first.offset - 1);

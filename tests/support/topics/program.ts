@@ -26,7 +26,7 @@ const POISON_PERIOD = 97;
 /** The same for a message whose function never ends, and for one that ends the program. Both heal after the load. */
 const HANG_PERIOD = 131;
 const CRASH_PERIOD = 401;
-/** Longer than the `maxAge` of a topic, so that some messages are deleted while they wait. */
+/** Longer than the `maxAge` of a topic, so that some retries are deleted while they wait. */
 const MAX_WAIT_MS = 6000;
 const NEVER = new Promise<never>(() => undefined);
 const MAX_PENDING_COUNT = 150;

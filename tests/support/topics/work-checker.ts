@@ -175,7 +175,7 @@ export class WorkCheck {
 
   #checkTime(handling: Handling, last: Handling | undefined, delayMs = 0): void {
     const { message, began, redeliveryReason } = handling;
-    if (began.timeMs + CLOCK_TOLERANCE_MS < message.timeMs + delayMs) {
+    if (began.timeMs + CLOCK_TOLERANCE_MS < this.#callOf(handling).began.timeMs + delayMs) {
       this.#report('early', `a message has come before its time: offset=${message.offset} delayMs=${delayMs}`);
     }
     // After its deadline, a function no longer decides.

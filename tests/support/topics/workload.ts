@@ -162,12 +162,16 @@ export class TopicWorkload implements WorkloadContext {
     };
     this.isLoaded = false;
     const lengths = (): Promise<number[]> =>
-      Promise.all(Array.from(this.#topics.values(), async (topic) => (await topic.info()).nextOffset));
+      Promise.all(
+        Array.from(this.#topics.values(), (topic) =>
+          topic.info().then(({ nextOffset, delayedCount }) => (delayedCount ? -1 : nextOffset)),
+        ),
+      );
     // The calls of crashed programs never end, so the topics themselves must show that nothing is in flight.
     await waitFor(async () => {
       const before = await this.#retryUntilSuccess(lengths);
       await this.sleep(1000);
-      return `${before}` === `${await this.#retryUntilSuccess(lengths)}`;
+      return !before.includes(-1) && `${before}` === `${await this.#retryUntilSuccess(lengths)}`;
     });
     for (const [name, topic] of this.#topics) {
       // From here on nothing is deleted, so each loop must get the last message.
@@ -183,6 +187,10 @@ export class TopicWorkload implements WorkloadContext {
         return lag === 0;
       });
       // Healthy keys must continue beside the failing ones. The same workers have lived through all earlier hangs.
+      // So must all readers beside a reminder for next week. Below feature level 4, it would hold them up.
+      if (history.publishes.some(({ offset }) => offset === -1)) {
+        await publish(this, topic, { program: ADMIN, key: 'healthy', id: undefined, length: 16, delayMs: 6e8 });
+      }
       await Promise.all([...FAILING_KEYS, FAILING_KEYS[0], 'healthy'].map(send));
       const lastCall = history.publishes.length - 1;
       const { handlings = [] } = history.consumers.find((each) => each.topic === name && each.name === 'shared') ?? {};

@@ -148,7 +148,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
     'Another instance took over an exclusive consumer before the previous instance had stopped cleanly. Messages may be redelivered.',
   MESSAGE_FAILED:
     'A worker or a sink failed to process a message. The warning says whether the message will be redelivered.',
-  MESSAGE_DELAYED: 'A reader that keeps the order is waiting for a message that is not due yet.',
+  MESSAGE_DELAYED: 'A reader is waiting for a delayed message that an older release stored.',
   MESSAGES_EXPIRED: 'Retention deleted messages that workers had not acknowledged.',
   SINK_INTERRUPTED: 'A call from a sink to the cluster failed, and the sink is retrying.',
 

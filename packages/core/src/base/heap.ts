@@ -19,6 +19,11 @@ export class Heap<Item> {
     return this.#items[0];
   }
 
+  /** A copy of the items. Pushing them in this order builds the same heap. */
+  toArray(): Item[] {
+    return [...this.#items];
+  }
+
   push(item: Item): void {
     const items = this.#items;
     let index = items.length;

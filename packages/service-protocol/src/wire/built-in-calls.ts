@@ -256,7 +256,7 @@ export const BUILT_IN_CALLS = {
     fields: { ...TOPIC_FIELDS, records: BYTES },
     result: PUBLISH_RESULT,
     permission: 'publish',
-    grows: ['topicDiskBytes', 'keyMemoryBytes', 'inFlightMemoryBytes'],
+    grows: ['topicDiskBytes', 'keyMemoryBytes', 'inFlightMemoryBytes', 'delayedMemoryBytes'],
     work: 0,
   },
   'aeron.acquire': {
@@ -351,7 +351,7 @@ export const BUILT_IN_CALLS = {
     },
     result: EMPTY_RESULT,
     permission: 'consume',
-    grows: ['topicDiskBytes', 'inFlightMemoryBytes'],
+    grows: ['topicDiskBytes', 'inFlightMemoryBytes', 'delayedMemoryBytes'],
     work: 2000,
   },
   'aeron.reset': {

@@ -12,7 +12,7 @@
  */
 import { type Bytes, hashOfKey } from '@aeron/base/internal';
 import { allocateBytes } from './byte-pool.ts';
-import { BYTES } from './bytes.ts';
+import { BYTES, bufferOf } from './bytes.ts';
 
 const PREFIX_LENGTH = 8;
 /** The maximum record length. It leaves space for a dead letter's extra headers within the largest response. */
@@ -21,7 +21,10 @@ export const MAX_KEY_LENGTH = 255;
 export const MAX_HEADERS_LENGTH = 16 * 1024;
 /** Only the cluster may set headers whose names have this prefix. */
 export const RESERVED_HEADER_PREFIX = 'aeron-';
-/** The hidden header with a hash of what the caller passed. It is not reserved, so members before 0.5.0 accept it. */
+/**
+ * The header with a hash of what the caller passed, before its schema changed it. Only a message that has it may wait
+ * outside its topic, because clients before 0.5.0 expect an offset. It is not reserved, so older members accept it.
+ */
 export const INPUT_HEADER = 'aeron.input';
 export const NO_KEY = 0;
 export const NO_HEADERS: MessageHeaders = Object.freeze({});
@@ -30,6 +33,7 @@ const MESSAGEPACK_FLAG = 2 ** 31;
 /** The flags for a delay and for a scheduled time. They are bits in the highest byte of a record's first field. */
 const HAS_DELAY = 0x40;
 const HAS_SCHEDULED_TIME = 0x20;
+/** Only members set both, for a message that has waited. Its wait field is its due time, and it delays no reader. */
 const HAS_WAIT = HAS_DELAY | HAS_SCHEDULED_TIME;
 const WAIT_LENGTH = 6;
 const HEADER_PREFIX_LENGTH = 3;
@@ -51,6 +55,7 @@ export interface RecordFields {
 
 export interface DecodedRecord extends RecordFields {
   readonly value: Bytes;
+  readonly wasDueMs?: number | undefined;
 }
 
 export function headersLengthOf(headers: MessageHeaders): number {
@@ -181,13 +186,22 @@ export function decodeRecord(records: Bytes, start: number): DecodedRecord {
     value: records.subarray(valueStart + (wait === 0 ? 0 : WAIT_LENGTH), recordEndOf(records, start)),
     delayMs: wait === HAS_DELAY ? records.readUIntLE(valueStart, WAIT_LENGTH) : undefined,
     atMs: wait === HAS_SCHEDULED_TIME ? records.readUIntLE(valueStart, WAIT_LENGTH) : undefined,
+    wasDueMs: wait === HAS_WAIT ? records.readUIntLE(valueStart, WAIT_LENGTH) : undefined,
     isPacked: (records[start + 3] as number) >= 0x80,
   };
 }
 
 /** Returns the due time of a delayed or scheduled message that was stored at `timeMs`, or undefined for others. */
-export function dueMsOf({ delayMs, atMs }: RecordFields, timeMs: number): number | undefined {
-  return delayMs === undefined ? atMs : timeMs + delayMs;
+export function dueMsOf({ delayMs, atMs, wasDueMs }: DecodedRecord, timeMs: number): number | undefined {
+  return delayMs === undefined ? (atMs ?? wasDueMs) : timeMs + delayMs;
+}
+
+/** Copies a delayed record, in the form that its topic stores once it is due. */
+export function asDue(record: Bytes, dueMs: number): Uint8Array {
+  const copy = new Uint8Array(record);
+  copy[3] = record.readUInt8(3) | HAS_WAIT;
+  bufferOf(copy).writeUIntLE(dueMs, valueStartOf(record, 0), WAIT_LENGTH);
+  return copy;
 }
 
 /** A reading of the cluster's clock. */

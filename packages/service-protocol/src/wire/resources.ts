@@ -67,12 +67,19 @@ export const RESOURCES = {
     needsFreeDisk: false,
   },
   inFlightMemoryBytes: {
-    what: 'bytes of memory for messages that are in flight, delayed, or waiting for a retry or for an earlier message with the same key',
+    what: 'bytes of memory for messages that are in flight, or waiting for a retry or for an earlier message with the same key',
     owner: "the consumer's owner",
     limit:
       'the smallest of 80 MiB (1.1 million messages), 1/32 of the disk and 1/8 of the storage reserve (a reserve below 16 MiB counts as 16 MiB)',
     atLimit:
       'a shared consumer with many such messages stops loading newer messages. Fix the cause of their failures, or reset the consumer',
+    needsFreeDisk: false,
+  },
+  delayedMemoryBytes: {
+    what: 'bytes of delayed messages that are not due',
+    owner: 'the caller that published the messages',
+    limit: 'the same as keyMemoryBytes',
+    atLimit: 'publishing with a delay is rejected. Raise keyMemoryBytes, which sets this limit too',
     needsFreeDisk: false,
   },
   topicNames: {

@@ -14,7 +14,7 @@ export interface ResultCodec<Value> {
 
 type PublishFields = readonly [
   offset: number,
-  ...duplicates: (readonly [index: number, offset: number, differs?: true])[],
+  ...duplicates: (readonly [index: number, offset: number, differs?: boolean])[],
 ];
 type RecordBatchFields = readonly [offset: number, timeMs: number, fingerprint: number, records: Uint8Array];
 type ReadFields = Omit<ReadResult, 'batches'> & { readonly batches: readonly RecordBatchFields[] };
@@ -30,16 +30,16 @@ export function plain<Value>(doc: string): ResultCodec<Value> {
 export const EMPTY_RESULT = plain<void>('nothing');
 
 export const PUBLISH_RESULT: ResultCodec<PublishResult> = {
-  doc: '`[offset, [index, offset]…]`: the offset of the first new message, and a pair for each duplicate. A third item `true` means that the id was used for another key or value',
+  doc: '`[offset, [index, offset]…]`: the offset of the first new message, and a pair for each duplicate. A third item `true` means that the id was used for another key or value. A new message that waits outside the topic is listed as `[index, -1, false]`',
   pack: ({ offset, duplicates }): PublishFields => [
     offset,
     ...duplicates.map(({ index, offset, differs }) =>
-      differs ? ([index, offset, differs] as const) : ([index, offset] as const),
+      differs === undefined ? ([index, offset] as const) : ([index, offset, differs] as const),
     ),
   ],
   unpack: ([first, ...pairs]: PublishFields) => ({
     offset: first,
-    duplicates: pairs.map(([index, offset, differs]) => (differs ? { index, offset, differs } : { index, offset })),
+    duplicates: pairs.map(([index, offset, differs]) => ({ index, offset, differs })),
   }),
 };
 

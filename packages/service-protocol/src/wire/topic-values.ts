@@ -116,6 +116,8 @@ export interface TopicInfo extends TopicSettings {
   readonly bytes: number;
   /** The number of corrupt messages between `firstOffset` and `nextOffset` whose loss an operator accepted. */
   readonly lostCount: number;
+  /** The number of delayed messages that are not due, and so have no offset yet. Absent if there are none. */
+  readonly delayedCount?: number;
   /** For a dead-letter topic, the offset up to which messages were redriven (sent back to their consumer). */
   readonly redriveOffset?: number;
 }
@@ -154,7 +156,7 @@ export interface ConsumerInfo {
   readonly overdueMs: number;
   /** The number of messages scheduled for a retry. */
   readonly retryingCount: number;
-  /** The number of messages waiting for their scheduled time, counting only those that the consumer has loaded. */
+  /** The loaded messages that are not due, from publishers or clusters before 0.5.0. See the topic's count too. */
   readonly delayedCount: number;
   /** The number of connected workers. For an exclusive consumer, 1 while it has an active instance, and otherwise 0. */
   readonly instanceCount: number;
@@ -207,12 +209,12 @@ export interface PublishResult {
   readonly duplicates: readonly Duplicate[];
 }
 
-/** A message that was not stored, because its id was known. */
+/** A message that was not appended, because its id was known or it is not due. A delayed one has the offset -1. */
 export interface Duplicate {
   readonly index: number;
   readonly offset: number;
-  /** Present if the original has another key or value, which is an error. */
-  readonly differs?: true;
+  /** True if the original has another key or value, which is an error. False if this is a new, delayed message. */
+  readonly differs?: boolean | undefined;
 }
 
 /** The result of acquiring an exclusive consumer. */

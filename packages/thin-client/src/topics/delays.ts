@@ -1,56 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Holds a delayed message back from a reader that reads in order. See docs/internals/typed-services.md#topics. */
+/** Holds back a delayed message that an older release put into a topic. See docs/internals/typed-services.md#topics. */
 import { realTime } from '@aeron/base/internal';
 import {
   bufferOf,
   decodeRecord,
   hasDueTimeAt,
   type ReadResult,
-  type RecordFields,
   recordEndOf,
   type TopicTime,
   waitMsOf,
 } from '@aeron/service-protocol/internal';
 
-export interface SplitResult {
-  /** The messages before the first one that is not due. */
-  readonly due: ReadResult;
-  /** That message, and those after it. Undefined if all are due. */
-  readonly held?: { readonly result: ReadResult; readonly offset: number; readonly waitMs: number };
-}
-
-/**
- * Splits a read at the first message that is not due.
- *
- * @param time undefined if it is unknown, so that no delayed message is due.
- * @param isOmitted whether the reader does not get the message at an offset anyway.
- */
+/** Returns the messages before the first one that is not due and not omitted anyway, and how long that one waits. */
 export function splitAtDelay(
   result: ReadResult,
-  time: TopicTime | undefined,
+  time: TopicTime,
   isOmitted?: (offset: number) => boolean,
-): SplitResult {
-  const waitOf = (record: RecordFields, timeMs: number): number =>
-    time === undefined ? Number.POSITIVE_INFINITY : waitMsOf(record, timeMs, time);
-  const { batches } = result;
-  let cursor = result.start;
-  for (const [index, batch] of batches.entries()) {
+): { readonly due: ReadResult; readonly waitMs?: number } {
+  let next = result.start;
+  for (const [index, batch] of result.batches.entries()) {
     const { records, timeMs, fingerprint } = batch;
-    let { offset } = batch;
-    for (let start = 0; start < records.length; start = recordEndOf(records, start), offset++) {
+    for (let start = 0, { offset } = batch; start < records.length; start = recordEndOf(records, start), offset++) {
       const isDelayed = hasDueTimeAt(records, start) && !isOmitted?.(offset);
-      const waitMs = isDelayed ? waitOf(decodeRecord(bufferOf(records), start), timeMs) : 0;
+      const waitMs = isDelayed ? waitMsOf(decodeRecord(bufferOf(records), start), timeMs, time) : 0;
       if (waitMs > 0) {
         const head = start === 0 ? [] : [{ ...batch, records: records.subarray(0, start) }];
-        const rest = [{ ...batch, offset, records: records.subarray(start) }, ...batches.slice(index + 1)];
-        cursor = start === 0 ? cursor : { offset, fingerprint };
-        return {
-          due: { batches: [...batches.slice(0, index), ...head], start: result.start, next: cursor },
-          held: { result: { batches: rest, start: cursor, next: result.next }, offset, waitMs },
-        };
+        return { due: { ...result, batches: [...result.batches.slice(0, index), ...head], next }, waitMs };
       }
+      next = { offset: offset + 1, fingerprint };
     }
-    cursor = { offset, fingerprint };
   }
   return { due: result };
 }

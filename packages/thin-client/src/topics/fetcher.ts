@@ -4,7 +4,7 @@ import { fail, isAeronError, onAbort, Queue, withFields } from '@aeron/base/inte
 import {
   type Acquired,
   bufferOf,
-  CallError,
+  type CallError,
   decodeRecord,
   type ReadResult,
   recordEndOf,
@@ -13,15 +13,17 @@ import {
   type TopicCursor,
   type TopicTime,
 } from '@aeron/service-protocol/internal';
-import { localTime, type SplitResult, splitAtDelay } from './delays.ts';
+import { localTime, splitAtDelay } from './delays.ts';
 import type { MessageDecoder, MessageInfo } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
 /** How many reads one loop keeps in flight, so that the leader need not wait for the loop's next request. */
 const MAX_READS_IN_FLIGHT = 3;
-/** A loop that waits longer for a delayed message reads it again, so that it notices a reset or a revocation. */
-const MAX_HOLD_MS = 10_000;
+/** A loop that stops at a delayed message reads it again, neither too often nor too late to notice a reset. */
+const MIN_HOLD_MS = 100;
+const MAX_HOLD_MS = 1000;
+const WARN_HOLD_MS = 10_000;
 
 /** A topic and the decoder for its records. */
 export interface TopicSource {
@@ -59,10 +61,10 @@ export class Fetcher {
   #pendingReads = new Queue<{ readonly offset: number; readonly result: Promise<ReadResult> }>();
   /** A schema validation error, deferred until the messages before the invalid one have been returned. */
   #deferredError: unknown;
-  /** The fetched messages from the first one that is not due. */
-  #held: SplitResult['held'];
   /** The cluster's last known time. It is fetched only for a delayed message that it does not show to be due. */
-  #time: TopicTime | undefined;
+  #time: TopicTime = { nowMs: 0, aheadMs: 0 };
+  /** How long to wait before the next read, because its first message is not due. */
+  #holdMs = 0;
   #hasWarnedOfDelay = false;
   readonly #removeAbortListener: () => void;
 
@@ -88,17 +90,17 @@ export class Fetcher {
     if ((this.#cursor?.offset ?? -1) >= this.#endOffset) {
       return undefined;
     }
-    const held = this.#held && (await this.#waitFor(this.#held));
+    if (this.#holdMs > 0) {
+      await this.#source.link.sleep(this.#holdMs);
+      // Count the sleep here, because a cluster's time can stand still while it is ahead of the wall clocks.
+      this.#time = { ...this.#time, nowMs: this.#time.nowMs + this.#holdMs };
+      this.#holdMs = 0;
+      return this.next();
+    }
     // The first read is not a long poll. Otherwise a failover would resend it, the next leader would resolve `now` to a
     // later position, and the loop would miss messages.
-    const fetched = held ?? (await (this.#cursor === undefined ? this.#firstResult() : this.#nextResult(this.#cursor)));
-    let split = this.#split(fetched);
-    if (split.held !== undefined) {
-      await this.#updateTime();
-      split = this.#split(fetched);
-    }
-    const result = split.due;
-    this.#held = split.held;
+    const fetched = await (this.#cursor === undefined ? this.#firstResult() : this.#nextResult(this.#cursor));
+    const result = this.#params.ignoreDelays || !this.#split(fetched).waitMs ? fetched : await this.#duePartOf(fetched);
     const messages: MessageInfo[] = [];
     try {
       decodeBatches(this.#source, result, this.#endOffset, messages);
@@ -117,52 +119,28 @@ export class Fetcher {
     this.#removeAbortListener();
   }
 
-  #split(result: ReadResult): SplitResult {
+  #split(result: ReadResult) {
     const { skipped = [] } = this.#source;
-    return this.#params.ignoreDelays
-      ? { due: result }
-      : splitAtDelay(result, this.#time, (offset) => offset >= this.#endOffset || isOffsetInRanges(skipped, offset));
+    return splitAtDelay(result, this.#time, (offset) => offset >= this.#endOffset || isOffsetInRanges(skipped, offset));
   }
 
-  async #updateTime(): Promise<void> {
+  /** Returns the messages before the first one that is not due. */
+  async #duePartOf(result: ReadResult): Promise<ReadResult> {
     const { link, topic } = this.#source;
     const wait = { signal: this.#abort.signal, timeoutMs: NO_TIMEOUT, isLongPoll: true };
     const { time = localTime() } = await link.query('aeron.topic', { topic }, wait);
-    this.#time = { ...time, nowMs: Math.max(time.nowMs, this.#time?.nowMs ?? 0) };
-  }
-
-  /** Waits for a delayed message. @returns the held messages, or undefined if they must be read again. */
-  async #waitFor({ result, offset, waitMs }: NonNullable<SplitResult['held']>): Promise<ReadResult | undefined> {
-    const { link, topic } = this.#source;
-    const isLong = waitMs > MAX_HOLD_MS;
-    if (isLong) {
+    this.#time = { ...time, nowMs: Math.max(time.nowMs, this.#time.nowMs) };
+    const { due, waitMs = 0 } = this.#split(result);
+    if (waitMs > 0) {
       this.#discardReads();
+      this.#holdMs = Math.min(Math.max(waitMs, MIN_HOLD_MS), MAX_HOLD_MS);
     }
-    if (isLong && !this.#hasWarnedOfDelay) {
+    if (waitMs > WARN_HOLD_MS && !this.#hasWarnedOfDelay) {
       this.#hasWarnedOfDelay = true;
-      const text = withFields`a reader waits for a delayed message: topic=${topic} offset=${offset} waitMs=${waitMs}. To get it now, set ignoreDelays (--ignore-delays)`;
+      const text = withFields`a reader waits for a delayed message that an older release stored: topic=${topic} offset=${due.next.offset} waitMs=${waitMs}. Skip it, or set ignoreDelays (--ignore-delays)`;
       link.warn('MESSAGE_DELAYED', text);
     }
-    const sleepMs = Math.min(waitMs, MAX_HOLD_MS);
-    let wake = (): void => undefined;
-    const woken = new Promise<void>((resolve) => {
-      wake = resolve;
-    });
-    const onClose = async (): Promise<void> => wake();
-    const cancel = link.host.after(link.isClosing ? 0 : sleepMs, wake, true);
-    const removeListener = onAbort(this.#params.signal, wake);
-    link.beforeClose.add(onClose);
-    await woken;
-    cancel();
-    removeListener();
-    link.beforeClose.delete(onClose);
-    this.#params.signal?.throwIfAborted();
-    if (link.isClosing) {
-      throw new CallError('CLOSED', 'the client was closed', { outcome: 'not-applied' });
-    }
-    // Count the sleep here, because a cluster's time can stand still while it is ahead of the wall clocks.
-    this.#time &&= { ...this.#time, nowMs: this.#time.nowMs + sleepMs };
-    return isLong ? undefined : result;
+    return due;
   }
 
   #locate(from: StartOrAge): Promise<TopicCursor> {

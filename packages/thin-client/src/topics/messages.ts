@@ -71,10 +71,7 @@ export interface MessageOptions {
   readonly id?: string | undefined;
   /** The message headers, up to 16 KiB. Names that start with `aeron-` are reserved. */
   readonly headers?: MessageHeaders | undefined;
-  /**
-   * Delays the delivery by this duration, measured from when the message is stored. Until then, workers get the later
-   * messages. `read`, `consume` and `sink` keep the order, so they wait.
-   */
+  /** Delays the message by this duration. It gets its offset when it is due, so it holds up no other message. */
   readonly delay?: Duration | undefined;
   /** Like `delay`, but specifies an absolute time on the cluster's clock. */
   readonly at?: Date | undefined;
@@ -189,10 +186,11 @@ export function encodeMessage(
     return recyclableCopyOf(plainBytes(input));
   }
   const value = schema && checkedValue(schema, input);
+  const inputHash = schema === undefined || id === undefined ? '' : hashOfInput(schema, input, value);
   const fields = {
     key: key === undefined ? key : checkedShortString('key', key),
     id: id === undefined ? id : checkedShortString('id', id),
-    headers: checkedHeaders(headers, schema && id && hashOfInput(schema, input, value)),
+    headers: checkedHeaders(headers, inputHash !== '' || (delay ?? at) !== undefined ? inputHash : undefined),
     value: schema === undefined ? plainBytes(input) : encode(value),
     isPacked: schema !== undefined,
     delayMs: delay === undefined ? delay : parseBoundedDurationMs('delay', delay, 0),

@@ -31,7 +31,7 @@ const NO_RECORDS = new Uint8Array(0);
 
 /** The cluster's acknowledgement of a published message. */
 export interface Published {
-  /** The message's offset, or for a duplicate, the offset of the original message. */
+  /** The message's offset, or for a duplicate, the offset of the original message. -1 if that is delayed. */
   readonly offset: number;
   /** Whether the topic had this message already, with the same id, so that nothing was added. */
   readonly isDuplicate: boolean;
@@ -269,7 +269,7 @@ function acknowledge(topic: string, entries: readonly PendingMessage[], { offset
       if (duplicate.differs) {
         reject(reusedIdError(topic, decodeRecord(record, 0).id, duplicate.offset));
       } else {
-        resolve({ offset: duplicate.offset, isDuplicate: true });
+        resolve({ offset: duplicate.offset, isDuplicate: duplicate.differs !== false });
       }
     } else {
       resolve({ offset: offset + index - duplicateCount, isDuplicate: false });

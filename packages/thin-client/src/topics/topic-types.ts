@@ -80,7 +80,7 @@ export interface ReadOptions<Name = never> extends LoopOptions<Name> {
   readonly from?: TopicPosition | undefined;
   /** The exclusive end position. By default, the loop keeps waiting for new messages. */
   readonly end?: TopicPosition | undefined;
-  /** Whether to get a delayed message at once, as an export needs to. By default, the loop waits until it is due. */
+  /** Whether to get a delayed message that a release before 0.5.0 stored at once. By default, the loop waits. */
   readonly ignoreDelays?: boolean | undefined;
 }
 

@@ -145,6 +145,11 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
         call.showProgress(`copying: offset=${offset} endOffset=${endOffset}`);
       const count = await copyTopic({ source, target: call.client, name, newName, signal: call.signal, onProgress });
       await show(call, [{ topic: newName, count }], () => [`copied to topic ${newName}: count=${count}`]);
+      const { delayedCount } = await (await openExistingTopic({ ...call, client: source }, name)).info();
+      if (delayedCount !== undefined) {
+        const text = withFields`the copy lacks delayed messages. Run it again when they are due: count=${delayedCount}`;
+        throw new ConfigurationError(text);
+      }
     },
   },
   lag: {
@@ -162,7 +167,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   retry: {
     group: 'Consumers',
     usage: '<topic> <consumer> [offset]',
-    doc: 'Delivers waiting messages immediately. With an offset, delivers the delayed message at that offset. Without an offset, delivers all messages that are waiting for a retry.',
+    doc: 'Delivers waiting messages immediately. With an offset, delivers the message at that offset. Without an offset, delivers all messages that are waiting for a retry.',
     async run(call, topic, consumer, text?: string) {
       const cursor = text === undefined ? {} : parseOffset(text);
       const count = await call.client.admin.retryNow(topic, consumer, { ...cursor, signal: call.signal });

@@ -71,7 +71,7 @@ export const toolSettings = settingsTable({
   end: text({ doc: 'The position at which tail stops, such as now. Default: keep waiting for new messages.' }),
   ignoreDelays: boolean({
     default: false,
-    doc: 'Shows a delayed message at once. By default, tail waits until it is due.',
+    doc: 'Shows a delayed message that a release before 0.5.0 stored at once. By default, tail waits until it is due.',
   }),
   key: text({ doc: 'The key of the messages.' }),
   id: text({ doc: 'The message id, used for deduplication.' }),

@@ -89,7 +89,7 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
         history,
         (first, second) => history.publishes.indexOf(first) > history.publishes.indexOf(second),
       );
-      return calls.map((each) => Object.assign(callOf(history, each), { program: 1000 }));
+      return calls.map((each) => Object.assign(callOf(history, each), { program: 1000, delayMs: undefined }));
     },
   ],
   [

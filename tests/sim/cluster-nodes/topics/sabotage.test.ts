@@ -9,6 +9,7 @@ import type { LeasedMessage } from '@aeron/service-protocol/wire/work-values';
 import { Calls } from '@aeron/thin-client/session/calls';
 import { Producer } from '@aeron/thin-client/topics/producer';
 import { TopicLink } from '@aeron/thin-client/topics/topic-link';
+import { DelayedMessages } from '@aeron/typed/topics/store/delayed-messages';
 import { Deliveries } from '@aeron/typed/topics/store/deliveries';
 import { Topics } from '@aeron/typed/topics/store/topics';
 import { replace } from '../../../support/replace-method.ts';
@@ -105,8 +106,13 @@ it('notices a failed message that is dropped', () => {
 });
 
 it('notices a delay that is ignored', () => {
-  replace(Deliveries.prototype, 'delay', (delay, row) => delay(row, 0));
+  replace(DelayedMessages.prototype, 'add', (add, message) => add({ ...message, dueMs: 0 }));
   return expectFinding(/^early: /m);
+});
+
+it('notices a delayed message that is dropped', () => {
+  replace(DelayedMessages.prototype, 'add', () => undefined);
+  return expectFinding(/^lost: a delayed/m);
 });
 
 it('notices a redelivery without a reason', () => {

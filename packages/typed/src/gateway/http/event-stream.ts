@@ -246,10 +246,10 @@ export class EventStream implements Peer, Task, EventCacheUser {
       return;
     }
     const fetched = READ_RESULT.unpack(resultOf('aeron.read', outcome, 'not-applied'));
-    const { due: result, held } = splitAtDelay(fetched, localTime());
+    const { due: result, waitMs } = splitAtDelay(fetched, localTime());
     // Each read that finds nothing due sends an event id, which serves as the heartbeat.
-    this.#holdMs = held && Math.min(held.waitMs, HEARTBEAT_MS);
-    this.#readerId += held === undefined ? 0 : 1;
+    this.#holdMs = waitMs && Math.min(waitMs, HEARTBEAT_MS);
+    this.#readerId += waitMs === undefined ? 0 : 1;
     if (this.#cursor !== undefined && result.start.offset !== this.#cursor.offset) {
       throw rejection(
         'UNAVAILABLE',

@@ -6,7 +6,6 @@ import {
   BUILT_IN_CALLS,
   between,
   type CallInput,
-  COUNT,
   FLAG,
   field,
   MAX_DURATION_MS,
@@ -87,7 +86,11 @@ const publish = route({
     ...idempotencyKey('The message id. The topic drops a repeated message with this id, and rejects a different one.'),
     key: optional('query', NAME, 'The message key. Messages with the same key are delivered to workers in order.'),
     headers: optional('query', LONG_STRING, 'The headers of the message, as a JSON object of strings.'),
-    delay: optional('query', duration(0, MAX_DURATION_MS), 'Delay before the message is delivered.'),
+    delay: optional(
+      'query',
+      duration(0, MAX_DURATION_MS),
+      'Delay before the message gets its offset. The result has -1.',
+    ),
     at: optional('query', TIME, 'Time at which the message is delivered.'),
     owner: optional(
       'query',
@@ -100,7 +103,7 @@ const publish = route({
     'text/plain': { type: 'string' },
     'application/octet-stream': { type: 'string', format: 'binary' },
   },
-  result: objectOf({ offset: COUNT.schema, isDuplicate: FLAG.schema }),
+  result: objectOf({ offset: between(-1).schema, isDuplicate: FLAG.schema }),
   async run(call, { topic, 'idempotency-key': id, key, headers, delay, at, owner }) {
     const { link, signal, body, mediaType } = call;
     const { trace } = call.exchange;
@@ -136,7 +139,10 @@ const publish = route({
       if (duplicates[0]?.differs) {
         throw reusedIdError(topic, id, duplicates[0].offset);
       }
-      return { offset: duplicates[0]?.offset ?? offset, isDuplicate: duplicates.length > 0 };
+      return {
+        offset: duplicates[0]?.offset ?? offset,
+        isDuplicate: duplicates.some((each) => each.differs !== false),
+      };
     };
     const openAndSend = async () => send(await openOrCreateTopic(call, topic, owner === undefined, encodeRecordOnce));
     const last = lastOpenedTopicByLink.get(link);
@@ -174,7 +180,7 @@ const read = route({
   id: 'read',
   method: 'GET',
   path: '/topics/{topic}/messages',
-  doc: `Reads a page of messages, which ends before a message that is not due. With "accept: ${STREAM_TYPE}", it follows the topic as server-sent events.`,
+  doc: `Reads a page of messages. With "accept: ${STREAM_TYPE}", it follows the topic as server-sent events.`,
   isQuery: true,
   parameters: {
     ...TOPIC_PARAMETERS,
@@ -232,12 +238,12 @@ function readSelectionOf(topic: string, cursor: string, only: string | undefined
 /** Reads the messages before the first one that is not due. If that leaves none, it uses the time to wait for it. */
 async function readDuePage(call: RouteCall, input: Read, waitMs: number): Promise<ReadResult> {
   const endMs = call.link.nowMs() + waitMs;
-  let { due, held } = splitAtDelay(await readPage(call, input, waitMs), localTime());
-  while (due.batches.length === 0 && held !== undefined && call.link.nowMs() < endMs) {
-    await sleep(Math.min(held.waitMs, endMs - call.link.nowMs()), undefined, { signal: call.signal });
-    ({ due, held } = splitAtDelay(await readPage(call, { ...input, from: due.next }, 0), localTime()));
+  const { due, waitMs: holdMs } = splitAtDelay(await readPage(call, input, waitMs), localTime());
+  if (due.batches.length > 0 || holdMs === undefined || call.link.nowMs() >= endMs) {
+    return due;
   }
-  return due;
+  await sleep(Math.min(holdMs, endMs - call.link.nowMs()), undefined, { signal: call.signal });
+  return readDuePage(call, { ...input, from: due.next }, endMs - call.link.nowMs());
 }
 
 async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<ReadResult> {

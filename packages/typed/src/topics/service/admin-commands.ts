@@ -193,6 +193,7 @@ function detachFromRemainingTopics(
   for (const topic of topics.all.values()) {
     if (topic.kind === 'messages') {
       topics.ownerUsage.transferPublished(topic, caller, newOwner);
+      topic.delayed.update((each) => (each.publisher === caller ? { ...each, publisher: newOwner } : each));
     }
     for (const consumer of topic.consumers.values()) {
       if (consumer.kind === 'shared') {

@@ -11,8 +11,6 @@ import {
   RESOURCES,
   type ResolvedStart,
   type RetryPolicy,
-  rawIdOf,
-  recordEndOf,
 } from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { Usage } from '../../machine/caller-quotas.ts';
@@ -38,7 +36,7 @@ import {
 } from '../store/topic.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { SharedWork } from './shared-work.ts';
-import { TOPIC_COMMANDS } from './topic-commands.ts';
+import { hasIds, TOPIC_COMMANDS } from './topic-commands.ts';
 
 type ConsumerCommand =
   `aeron.${'acquire' | 'commit' | 'commitLate' | 'join' | 'take' | 'finish' | 'reset' | 'dropConsumer' | 'redrive'}`;
@@ -186,7 +184,10 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       // The cast is safe: outputs have no message ids, so the publish never needs memory for idempotency keys.
       const requireCapacity = call.requireCapacity as (resource: string, usage: Usage) => void;
       const publish = TOPIC_COMMANDS['aeron.publish']({ ...call, requireCapacity }, output);
-      requireNoIds(output.records);
+      // Storing an id can fail midway, which would break atomicity.
+      if (hasIds(output.records)) {
+        reject('INVALID_INPUT', `a handler's messages are stored once, and must not have an id: topic=${output.topic}`);
+      }
       return publish;
     });
     return () => {
@@ -335,18 +336,6 @@ function requireIdCountWithinLimit(name: string, lists: CallInput<'aeron.take'>[
       'INVALID_INPUT',
       `a worker's report lists too many messages: field=${name} count=${count} maxCount=${MAX_TAKE_COUNT}`,
     );
-  }
-}
-
-/** Rejects a handler's output messages that have an id. Storing an id can fail midway, which would break atomicity. */
-function requireNoIds(records: Uint8Array): void {
-  for (let start = 0; start < records.length; start = recordEndOf(records, start)) {
-    if (rawIdOf(records, start) !== undefined) {
-      reject(
-        'INVALID_INPUT',
-        `messages published by a handler are already deduplicated, and must not have an id: position=${start}`,
-      );
-    }
   }
 }
 

@@ -5,24 +5,30 @@ import { hashOfKey } from '@aeron/base/internal';
 import { updateCrc32 } from '@aeron/cluster/internal';
 import { assert } from '@aeron/core/internal';
 import {
+  asDue,
   bufferOf,
   countRecords,
   type Duplicate,
   decode,
+  decodeRecord,
   type EffectiveRules,
   EVENTS_TOPIC,
   encode,
+  hasDueTimeAt,
   inputHashOf,
   keyAndValueOf,
+  MAX_DURATION_MS,
   RESERVED_HEADER_PREFIX,
   RESOURCES,
   rawIdOf,
   recordEndOf,
   type TopicInfo,
   type TopicSettings,
+  waitMsOf,
 } from '@aeron/service-protocol/internal';
 import { reject, workOfBytes } from '../../machine/budgets.ts';
 import { requireCapacity } from '../../machine/caller-quotas.ts';
+import type { Delayed } from '../store/delayed-messages.ts';
 import { exceedsMaxBytes, isTopicFull } from '../store/retention.ts';
 import { DEFAULT_SETTINGS, type Publisher, type Topic, topicInfo } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
@@ -43,7 +49,7 @@ const MAX_PUBLISH_COUNT = 10_000;
 
 /** From this feature level on, a message id is stored with a hash of its message. */
 const CONTENT_HASH_LEVEL = 3;
-/** From this feature level on, it is also stored with a hash of what its caller passed. */
+/** From this feature level on, `INPUT_HEADER` counts: it judges duplicates, and lets a delayed message wait outside. */
 const INPUT_HEADER_LEVEL = 4;
 
 export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | 'declare' | 'delete' | 'publish'}`> = {
@@ -100,13 +106,21 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
     const encoding = requireEncoding(topic, supplied);
     const publisher = guard.isMember && guard.caller === '' ? null : guard.caller;
     requireTopicCapacity(topics, topic, publisher, rules);
+    const delayed = delayedRecordsOf(call, supplied, publisher);
+    if (delayed.size > 0) {
+      const usage = topics.ownerUsage.delayedMemory.usageOf(publisher ?? '', rules.limits.keyMemoryBytes);
+      call.requireCapacity('delayedMemoryBytes', usage);
+    }
     return () => {
       const offset = topic.log.nextOffset;
-      const { records, duplicates } = withoutDuplicates(call, topic, supplied);
+      const { records, duplicates } = admit(call, topic, supplied, delayed);
       call.state.work.total += workOfBytes(bytes.length);
       topic.hasOtherPublishers ||= guard.caller !== topic.owner && !(guard.isMember && topic.isOwnerMember);
-      if (records.length > 0) {
+      if (records.length > 0 || delayed.size > 0) {
         setEncoding(topic, encoding);
+        topics.schedule(topic, entryContext.nowMs);
+      }
+      if (records.length > 0) {
         topics.append(topic, records, count - duplicates.length, entryContext, publisher);
       }
       return { offset, duplicates };
@@ -181,41 +195,67 @@ export function configureEventsTopic({
   topics.configure(events, settings, entryContext.nowMs);
 }
 
-/** Drops records with a known message id, and stores the new ids. @throws Rejection LIMIT_REACHED before any change. */
-function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, supplied: Buffer) {
-  const { guard, state, rules, entryContext } = call;
+/** Returns the records that must wait outside the topic, by their position in `records`. */
+function delayedRecordsOf({ topics, entryContext }: CommandCall<'aeron.publish'>, records: Buffer, by: Publisher) {
+  const { featureLevel, timeAheadMs: aheadMs } = topics.scalars;
+  const { nowMs } = entryContext;
+  const delayed = new Map<number, Delayed>();
+  for (let start = 0; start < records.length; start = recordEndOf(records, start)) {
+    const record = featureLevel >= INPUT_HEADER_LEVEL && hasDueTimeAt(records, start) && decodeRecord(records, start);
+    const dueMs = nowMs + (record ? Math.min(waitMsOf(record, nowMs, { nowMs, aheadMs }), MAX_DURATION_MS) : 0);
+    if (record && dueMs > nowMs && inputHashOf(records, start) !== undefined) {
+      const copy = asDue(records.subarray(start, recordEndOf(records, start)), record.atMs ?? dueMs);
+      delayed.set(start, { dueMs, isWallTime: record.atMs !== undefined, order: 0, publisher: by, record: copy });
+    }
+  }
+  return delayed;
+}
+
+/** Drops duplicates, stores the new ids, and sets delayed records aside. @throws Rejection LIMIT_REACHED. */
+function admit(call: CommandCall<'aeron.publish'>, topic: Topic, supplied: Buffer, delayed: Map<number, Delayed>) {
+  const { guard, state, topics, rules, entryContext } = call;
   const scope = { owner: guard.caller, topicId: topic.log.scalars.topicId };
   // Message ids are stored as idempotency keys, which expire `keyTtlMs` after their timestamp. Shift the timestamp, so
   // that they expire after `duplicateWindowMs` instead.
   const timeMs = entryContext.nowMs - rules.limits.keyTtlMs + topic.settings.duplicateWindowMs;
+  if (hasIds(supplied)) {
+    call.requireCapacity('keyMemoryBytes', state.keys.evictForCapacity(scope, entryContext.nowMs, rules.limits));
+  }
   const duplicates: Duplicate[] = [];
   const parts: Buffer[] = [];
   let partStart = 0;
-  let hasCapacity = false;
   for (let start = 0, index = 0; start < supplied.length; start = recordEndOf(supplied, start), index++) {
     const id = rawIdOf(supplied, start);
-    if (id === undefined) {
-      continue;
+    const waiting = delayed.size === 0 ? undefined : delayed.get(start);
+    const firstOutcome = id && state.keys.get(scope, id)?.outcome;
+    const hashes = id === undefined ? [] : hashesOf(supplied, start, topics.scalars.featureLevel);
+    if (id !== undefined && firstOutcome === undefined) {
+      const offset = waiting === undefined ? topic.log.nextOffset + index - duplicates.length : -1;
+      const outcome = encode(hashes.length === 0 ? offset : [offset, ...hashes]);
+      state.keys.add(scope, id, { outcome, callHash: 0, timeMs });
     }
-    if (!hasCapacity) {
-      call.requireCapacity('keyMemoryBytes', state.keys.evictForCapacity(scope, entryContext.nowMs, rules.limits));
-      hasCapacity = true;
-    }
-    const firstOutcome = state.keys.get(scope, id)?.outcome;
-    const hashes = hashesOf(supplied, start, state.topics.scalars.featureLevel);
     if (firstOutcome !== undefined) {
       const [offset, ...firstHashes] = [decode(firstOutcome)].flat();
       const differs = isProvedDifferent(firstHashes, hashes, supplied, start);
       duplicates.push({ index, offset: Number(offset), ...(differs && { differs }) });
-      parts.push(supplied.subarray(partStart, start));
-      partStart = recordEndOf(supplied, start);
+    } else if (waiting !== undefined) {
+      topic.delayed.add({ ...waiting, order: topics.nextToken(entryContext.nowMs) });
+      duplicates.push({ index, offset: -1, differs: false });
     } else {
-      const offset = topic.log.nextOffset + index - duplicates.length;
-      const outcome = encode(hashes.length === 0 ? offset : [offset, ...hashes]);
-      state.keys.add(scope, id, { outcome, callHash: 0, timeMs });
+      continue;
     }
+    parts.push(supplied.subarray(partStart, start));
+    partStart = recordEndOf(supplied, start);
   }
   return { records: partStart === 0 ? supplied : Buffer.concat([...parts, supplied.subarray(partStart)]), duplicates };
+}
+
+export function hasIds(records: Uint8Array): boolean {
+  let start = 0;
+  while (start < records.length && rawIdOf(records, start) === undefined) {
+    start = recordEndOf(records, start);
+  }
+  return start < records.length;
 }
 
 /** Headers and delays do not count, because a retry has another trace context, and may compute another due time. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a client that writes its own requests can make a topic server spend. */
 
-import { TIME_AHEAD_TIMER_ID } from '@aeron/cluster/internal';
+import { DISK_EXHAUSTED, DISK_OK, TIME_AHEAD_TIMER_ID } from '@aeron/cluster/internal';
 import { schemaHashOf } from '@aeron/service-protocol/definition/rules';
 import { type Definition, defineService } from '@aeron/service-protocol/definition/service-definition';
 import {
@@ -12,7 +12,7 @@ import {
 } from '@aeron/service-protocol/wire/built-in-calls';
 import { decode, encode } from '@aeron/service-protocol/wire/encoding';
 import { decodeResponse, SET_LIMIT } from '@aeron/service-protocol/wire/envelope';
-import { encodeRecord } from '@aeron/service-protocol/wire/records';
+import { decodeRecord, encodeRecord, INPUT_HEADER } from '@aeron/service-protocol/wire/records';
 import { RESOURCE_NAMES } from '@aeron/service-protocol/wire/resources';
 import * as v from 'valibot';
 import { QUEUE_OVERHEAD } from '../../machine/record-queue.ts';
@@ -38,6 +38,8 @@ const server = defineService({ version: 1, topics: true });
 const range = (count: number): number[] => [...Array(count).keys()];
 const recordOf = (length: number, id?: string): Buffer =>
   encodeRecord({ key: undefined, id, headers: {}, value: new Uint8Array(length), isPacked: false });
+const delayedOf = (length: number, delayMs: number): Buffer =>
+  encodeRecord({ ...decodeRecord(recordOf(length), 0), headers: { [INPUT_HEADER]: '' }, delayMs });
 
 function start(
   { rules }: Definition = server.allow('topics', () => true),
@@ -613,12 +615,92 @@ describe('removing a caller', () => {
   });
 });
 
+describe('delayed messages', () => {
+  const open = (settings = {}) => {
+    const service = start();
+    service.state.scalars.featureLevel = 4;
+    const [member, ann] = [service.callerOf('member'), service.callerOf('ann')];
+    member.codeOf('aeron.create', { topic: 't', settings });
+    const publish = (records: Buffer, caller = ann) => caller.codeOf('aeron.publish', { topic: 't', records });
+    const fill = () => range(20).filter(() => publish(delayedOf(100_000, 60_000)) === null).length;
+    const { topics } = service.state;
+    return { ...service, member, publish, fill, topic: topics.get('t'), quotas: topics.ownerUsage.delayedMemory };
+  };
+
+  it('have a quota for each publisher, which blocks no other message, and is free again when they are due', () => {
+    const { advance, member, publish, fill, topic, quotas } = open({ maxAgeMs: 10_000 });
+    expect([fill(), publish(delayedOf(0, 1))]).toEqual([14, 'LIMIT_REACHED']); // the limit is 1/32 of the disk
+    expect([publish(recordOf(0)), publish(delayedOf(0, 1e6), member)]).toEqual([null, null]);
+    advance(59_999);
+    expect(topic.log.nextOffset).toBe(1);
+    advance(100);
+    expect([topic.log.nextOffset - topic.log.firstOffset, quotas.amountOf('ann')]).toEqual([14, 0]);
+  });
+
+  it('enter a topic that has become full, but wait while the disk is', () => {
+    const { advance, state, member, publish, fill, topic } = open({ maxBytes: MIB, keepUnread: true });
+    member.codeOf('aeron.join', { ...OF, ...JOIN });
+    const count = fill() + member.fill('t');
+    expect(publish(delayedOf(0, 1))).toBe('LIMIT_REACHED');
+    state.scalars.diskLevel = DISK_EXHAUSTED;
+    expect(advance(70_000)).toBeLessThan(5);
+    expect(topic.log.nextOffset).toBe(count - 14);
+    state.scalars.diskLevel = DISK_OK;
+    advance(6000);
+    expect([topic.log.firstOffset, topic.log.nextOffset]).toEqual([0, count]);
+  });
+
+  it('keep their order and their quota in a snapshot', async () => {
+    const { state, publish, quotas } = open();
+    range(9).forEach((index) => void publish(delayedOf(index, 3 - (index % 3))));
+    const loaded = new ServiceState(memoryFiles(new Map()));
+    await loaded.load(
+      Array.from(state.snapshot(), (data) => ({ data })),
+      () => server.rules,
+    );
+    expect([...loaded.snapshot()]).toEqual([...state.snapshot()]);
+    expect(loaded.topics.ownerUsage.delayedMemory.amountOf('ann')).toBe(quotas.amountOf('ann'));
+    const lengths = Array.from(loaded.topics.get('t').delayed.take(), ({ record }) => record.length);
+    expect(lengths.map((length) => length - delayedOf(0, 1).length)).toEqual([2, 5, 8, 1, 4, 7, 0, 3, 6]);
+  });
+
+  it('pass to the heir of their publisher, and go with their topic', () => {
+    const { state, member, fill, quotas } = open();
+    fill();
+    const length = quotas.amountOf('ann');
+    expect(state.topics.get('t').delayed.heap.length).toBe(14);
+    expect(member.codeOf('aeron.removeCaller', { caller: 'ann', newOwner: 'bob', isForced: false })).toBe(null);
+    expect([quotas.amountOf('ann'), quotas.amountOf('bob')]).toEqual([0, length]);
+    member.codeOf('aeron.delete', { topic: 't' });
+    expect([...quotas.identities]).toEqual([]);
+  });
+
+  it.each([5000, -5000])('with a time follow the wall clock if cluster time gains %d ms on it', (gainMs) => {
+    const { advance, cluster, state, publish, topic } = open();
+    const fields = { ...decodeRecord(recordOf(0), 0), headers: { [INPUT_HEADER]: '' } };
+    state.topics.setTimeAhead(5000, cluster.time);
+    publish(encodeRecord({ ...fields, atMs: cluster.time + 5000 }));
+    publish(delayedOf(0, 30_000));
+    state.topics.setTimeAhead(5000 + gainMs, cluster.time);
+    publish(delayedOf(0, 1e6)); // The end of an entry sets the timer.
+    const countAfter = (durationMs: number) => [advance(durationMs), topic.log.nextOffset][1];
+    expect([9999 + gainMs, 20, 19_980 - gainMs, 20].map(countAfter)).toEqual([0, 1, 1, 2]);
+  });
+
+  it('enter their topic at once before feature level 4', () => {
+    const { state, publish, topic } = open();
+    state.scalars.featureLevel = 3;
+    expect([publish(delayedOf(0, 1e6)), topic.log.nextOffset]).toEqual([null, 1]);
+  });
+});
+
 it('a command makes only those resources grow that its row names', () => {
   const { callerOf, requests, state } = start();
+  state.scalars.featureLevel = 4;
   const { codeOf, take } = callerOf('member');
   const named = { ...OF, consumer: 'exclusive' };
   const grant = { caller: 'eve', topics: '*', permissions: ['read'] };
-  const records = Buffer.concat(range(999).map((index) => recordOf(0, `${index}`)));
+  const records = Buffer.concat([...range(999).map((index) => recordOf(0, `${index}`)), delayedOf(0, 1e6)]);
   let taken: ReturnType<typeof take>['messages'] = [];
   const preparations: Partial<Record<BuiltInCommand, () => unknown>> = {
     'aeron.publish': () => codeOf('aeron.join', { ...OF, ...JOIN, consumer: 'early' }),
@@ -636,7 +718,7 @@ it('a command makes only those resources grow that its row names', () => {
     'aeron.declare': () => ({ topic: 't', settings: { maxBytes: null } }),
     'aeron.publish': () => ({ topic: 't', records }),
     'aeron.acquire': () => ({ ...named, from: 'start', hasOwnCheckpoint: false, ...ORIGIN }),
-    'aeron.commit': () => ({ ...named, epoch: 1e15, offset: 500, isLast: true, error: null }),
+    'aeron.commit': () => ({ ...named, epoch: state.scalars.lastToken, offset: 500, isLast: true, error: null }),
     'aeron.commitLate': () => ({ ...named, epoch: 1e15, offset: 1 }),
     'aeron.join': () => ({ ...OF, ...JOIN }),
     'aeron.take': () => {
@@ -644,7 +726,7 @@ it('a command makes only those resources grow that its row names', () => {
       return valid('aeron.take', { ...OF, concurrency: 100, maxBytes: 100_000, failed })[1];
     },
     'aeron.finish': () => {
-      const outputs = [{ topic: 't', records: Buffer.concat(Array(100).fill(recordOf(0))) }];
+      const outputs = [{ topic: 't', records: Buffer.concat([...Array(100).fill(recordOf(0)), delayedOf(0, 1e6)]) }];
       return { ...OF, lease: taken[1]?.lease, id: taken[1]?.id, outputs };
     },
     'aeron.redrive': () => OF,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The timed work of topics: retention by age, and the lease expiries, delays and retries of shared consumers. */
+/** The timed work of topics: delayed messages, retention by age, and the leases and retries of shared consumers. */
 
 import { deadlineOf } from '@aeron/cluster/internal';
 import { pickRoundRobin } from '../../machine/caller-quotas.ts';
@@ -14,6 +14,7 @@ export const TOPICS_TIMER_ID = 0;
 const TIMER_INTERVAL_MS = 10;
 /** The maximum number of jobs per log entry. It is small, because each job may cost the leader a disk read. */
 const MAX_JOBS_PER_ENTRY = 32;
+const MAX_DUE_LENGTH_PER_ENTRY = 512 * 1024;
 
 /** Runs the due jobs, earliest first and round-robin by owner. Each gets an equal share of the entry's work budget. */
 export function onTopicsTimer({ executor: { entryContext, rules }, state }: TopicDependencies): void {
@@ -31,6 +32,7 @@ export function onTopicsTimer({ executor: { entryContext, rules }, state }: Topi
     if (job.kind === 'shared') {
       new SharedWork({ state, entryContext, rules }, job, 1 / selectedJobs.length).expire();
     } else {
+      topics.appendDue(job, entryContext, MAX_DUE_LENGTH_PER_ENTRY / selectedJobs.length);
       topics.expire(job, entryContext.nowMs);
     }
   }

@@ -28,6 +28,7 @@ export function topicUsage({ topics, keys }: TopicState, rules: EffectiveRules) 
     topicDiskBytes: highestUsageOf(namedUsage, anonymous),
     deadLetterDiskBytes: ownerUsage.deadLetterBytes.usage(limits.deadLetterDiskBytes),
     inFlightMemoryBytes: ownerUsage.inFlightMemory.usage(ownerUsage.inFlightLimit),
+    delayedMemoryBytes: ownerUsage.delayedMemory.usage(limits.keyMemoryBytes),
     workers: ownerUsage.workers.usage(RESOURCES.workers.limit),
     topicNames: ownerUsage.topicNames.usage(RESOURCES.topicNames.limit),
     consumerNames: ownerUsage.consumerNames.usage(RESOURCES.consumerNames.limit),

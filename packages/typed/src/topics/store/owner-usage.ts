@@ -46,6 +46,7 @@ export class OwnerUsage {
   readonly deadLetterBytes = new CallerQuotas();
   /** The memory that consumers use beyond `GUARANTEED_MEMORY_LENGTH`. */
   readonly inFlightMemory = new CallerQuotas();
+  readonly delayedMemory = new CallerQuotas();
   readonly workers = new CallerQuotas();
   /** The recently deleted dead letters that still count against a quota, oldest first. */
   readonly deletedDeadLetters = new Map<string, DeletedDeadLetters>();

@@ -8,6 +8,7 @@ import { AeronError, currentNameOf, type StoredNames, storedCodec, withFields } 
 import { deadLetterTopicOf, type Grant } from '@aeron/service-protocol/internal';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { RowLoader, Section } from '../../machine/sections.ts';
+import { type Delayed, DelayedMessages } from './delayed-messages.ts';
 import { Deliveries, type StoredDeliveries } from './deliveries.ts';
 import type { LeaderEntrySubject } from './leader-entry-queue.ts';
 import { MessageIndex } from './message-index.ts';
@@ -166,6 +167,13 @@ const CONSUMER_CODEC = storedCodec<ConsumerRow>({
 });
 
 const MESSAGES_CODEC = storedCodec<MessagesRow>({ consumer: 'consumer', rows: 'rows' });
+const DELAYED_CODEC = storedCodec<Delayed>({
+  dueMs: 'dueMs',
+  isWallTime: 'isWallTime',
+  order: 'order',
+  publisher: 'publisher',
+  record: 'record',
+});
 const GRANT_CODEC = storedCodec<Omit<Grant, 'caller'>>({ topics: 'topics', permissions: 'permissions' });
 const LEADER_ENTRY_SUBJECT_CODEC = storedCodec<Omit<LeaderEntrySubject, 'owner'>>({
   topic: 'topic',
@@ -181,10 +189,12 @@ export function topicSections({ all, grants, ownerUsage, leaderEntries }: Topics
   const topics = [...all.values()];
   const consumersOf = ({ name, consumers }: Topic) =>
     Array.from(consumers.values(), (each) => [name, CONSUMER_CODEC.encode(consumerRowOf(each))] as const);
+  const delayed = topics.flatMap(({ name, delayed }) => delayed.heap.toArray().map((each) => [name, each] as const));
   return [
     [['topics'], topics.map((topic) => [topic.name, TOPIC_CODEC.encode(topicRowOf(topic))])],
     [['consumers'], topics.flatMap(consumersOf)],
     [['messages'], messageRowsOf(topics)],
+    [['delayed'], delayed.values().map(([name, each]) => [name, DELAYED_CODEC.encode(each)])],
     [['grants'], grants.all().map((grant) => [grant.caller, GRANT_CODEC.encode(grant)])],
     [
       ['leaderEntries'],
@@ -209,6 +219,11 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
       return (name, row) => loadConsumer(topics, requireLoaded(topics, name), decodeConsumer(row));
     case 'messages':
       return (name, row) => loadMessages(topics, requireLoaded(topics, name), MESSAGES_CODEC.decode(row));
+    case 'delayed':
+      return (name, row) => {
+        const message = DELAYED_CODEC.decode(row);
+        requireLoaded(topics, name).delayed.add({ ...message, record: new Uint8Array(message.record) });
+      };
     case 'grants':
       return (caller, row) => topics.grants.set({ caller, ...GRANT_CODEC.decode(row) });
     case 'leaderEntries':
@@ -239,6 +254,7 @@ function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow)
     name,
     log,
     setBy: Object.fromEntries(origins),
+    delayed: new DelayedMessages(topics.ownerUsage.delayedMemory),
     consumers: new Map(),
     consumerQuotas: new CallerQuotas(),
   };

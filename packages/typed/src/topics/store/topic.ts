@@ -15,6 +15,7 @@ import type {
 } from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { CallerQuotas } from '../../machine/caller-quotas.ts';
+import type { DelayedMessages } from './delayed-messages.ts';
 import type { Deliveries } from './deliveries.ts';
 import type { MessageIndex } from './message-index.ts';
 import type { TopicLog } from './topic-log.ts';
@@ -95,11 +96,12 @@ interface TopicBase {
   settings: TopicSettings;
   /** For each setting, whether an operator or an application set it. The object is replaced, never changed in place. */
   setBy: SettingOrigins;
-  /** The time of the next age-based retention check for this topic. */
+  /** The time of the next age-based retention check for this topic, or of its next delayed message. */
   dueMs: number | null;
   /** Whether `keepUnread` prevents the deletion of an expired message until a consumer advances. */
   isRetentionBlocked: boolean;
   readonly log: TopicLog;
+  readonly delayed: DelayedMessages;
   readonly consumers: Map<string, Consumer>;
   /** The number of this topic's consumers that each caller owns. */
   readonly consumerQuotas: CallerQuotas;
@@ -237,6 +239,7 @@ export function topicInfo(topic: Topic): TopicInfo {
     nextOffset,
     bytes,
     lostCount,
+    ...(topic.delayed.heap.length > 0 && { delayedCount: topic.delayed.heap.length }),
   };
   return topic.kind === 'deadLetters' ? { ...info, redriveOffset: topic.redriveOffset } : info;
 }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All topics of a service. Every change is made here, so that quotas, timers and waiting readers are updated. */
 import { hash as digest } from 'node:crypto';
-import type { EntryTime } from '@aeron/cluster/internal';
+import { DISK_OK, type EntryTime } from '@aeron/cluster/internal';
 import { assert, DELETION_DELAY_MS, mixHashString, mixHashWord } from '@aeron/core/internal';
 import { deadLetterTopicOf, type TopicSettings } from '@aeron/service-protocol/internal';
 import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
 import { ConsumerSessions, type DisconnectedInstance } from './consumer-sessions.ts';
+import { DELAYED_OVERHEAD_LENGTH, DelayedMessages } from './delayed-messages.ts';
 import { Grants } from './grants.ts';
 import { LeaderEntryQueue } from './leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, indexRowsOf } from './message-index.ts';
@@ -31,6 +32,8 @@ import { recordTimeAhead, type WallTimeScalars } from './wall-time.ts';
 const DEFAULT_DEAD_LETTER_BYTES = 1024 ** 3;
 /** Caps the `maxBytes` used to size dead-letter segments. They stay small, as only complete segments are freed. */
 const DEAD_LETTER_SIZING_BYTES = 4 * 1024 ** 2;
+/** How often delayed messages that are due check whether a full disk has space again. */
+const DISK_RECHECK_MS = 5000;
 
 export type TopicFiles = TopicWriteFileOps & TopicReadFileOps;
 
@@ -160,6 +163,7 @@ export class Topics {
     } else {
       topic.deadLetters.forEach((dead) => void this.delete(dead, nowMs));
     }
+    topic.delayed.update(() => []);
     this.deleteBefore(topic, topic.log.nextOffset, nowMs);
     this.#idempotencyKeys.delete({ owner: topic.owner, topicId: topic.log.scalars.topicId });
     this.ownerUsage.removeTopic(topic);
@@ -184,6 +188,19 @@ export class Topics {
     this.scalars.resultHash = mixHashWord(this.scalars.resultHash, checksum);
     this.ownerUsage.onAppend(topic, publisher);
     this.#afterChange(topic, entryContext.nowMs);
+  }
+
+  /** Appends about `maxLength` bytes of due messages. A full topic takes them too, as they were acknowledged. */
+  appendDue(topic: Topic, entryContext: EntryTime, maxLength: number): void {
+    let length = 0;
+    const due = this.scalars.diskLevel === DISK_OK ? topic.delayed.take(entryContext.nowMs) : [];
+    for (const { record, publisher } of due) {
+      this.append(topic, record, 1, entryContext, publisher);
+      length += DELAYED_OVERHEAD_LENGTH + record.length;
+      if (length >= maxLength) {
+        return;
+      }
+    }
   }
 
   deleteBefore(topic: Topic, offset: number, nowMs: number): void {
@@ -221,6 +238,8 @@ export class Topics {
   setTimeAhead(aheadMs: number, nowMs: number): void {
     const aheadChangeMs = recordTimeAhead(this.scalars, aheadMs, nowMs);
     for (const topic of aheadChangeMs === 0 ? [] : this.all.values()) {
+      topic.delayed.update((each) => (each.isWallTime ? { ...each, dueMs: each.dueMs + aheadChangeMs } : each));
+      this.schedule(topic, nowMs);
       for (const consumer of topic.consumers.values()) {
         if (consumer.kind === 'shared') {
           consumer.deliveries.table.shiftWallClockDueTimes(aheadChangeMs);
@@ -274,6 +293,16 @@ export class Topics {
     this.all.forEach((topic) => void this.changed.add(topic));
   }
 
+  /** Makes the timer visit the topic for its next delayed message, or at `retentionMs` if that is earlier. */
+  schedule(topic: Topic, nowMs: number, retentionMs = Number.POSITIVE_INFINITY): void {
+    const earliestMs = this.scalars.diskLevel === DISK_OK ? 0 : nowMs + DISK_RECHECK_MS;
+    const dueMs = Math.min(retentionMs, Math.max(earliestMs, topic.delayed.heap.first?.dueMs ?? retentionMs));
+    if (dueMs < (topic.dueMs ?? Number.POSITIVE_INFINITY)) {
+      topic.dueMs = dueMs;
+      this.wakeAt(dueMs);
+    }
+  }
+
   wakeAt(dueMs: number | null): void {
     this.wakeAtMs = Math.min(this.wakeAtMs, dueMs ?? this.wakeAtMs);
   }
@@ -302,6 +331,7 @@ export class Topics {
       dueMs: null,
       isRetentionBlocked: false,
       log,
+      delayed: new DelayedMessages(this.ownerUsage.delayedMemory),
       consumers: new Map(),
       consumerQuotas: new CallerQuotas(),
     };
@@ -337,11 +367,11 @@ export class Topics {
     const expiryMs = nextExpiryOf(topic, verifiedTimeMs);
     // While cluster time is far ahead of the verified time, recheck every hour, as the clocks may be corrected.
     const maxDelayMs = nowMs - verifiedTimeMs > DELETION_DELAY_MS ? DELETION_DELAY_MS : Number.POSITIVE_INFINITY;
-    const dueMs = expiryMs === null ? null : nowMs + Math.min(expiryMs - verifiedTimeMs, maxDelayMs);
-    if (dueMs !== null && (topic.dueMs === null || dueMs < topic.dueMs)) {
-      topic.dueMs = dueMs;
-      this.wakeAt(dueMs);
-    }
+    this.schedule(
+      topic,
+      nowMs,
+      expiryMs === null ? undefined : nowMs + Math.min(expiryMs - verifiedTimeMs, maxDelayMs),
+    );
     if (topic.kind === 'deadLetters') {
       this.wakeAt(this.ownerUsage.dueMs);
     }
