@@ -60,7 +60,7 @@ class TransportFixture {
     const calls = new Calls(transport);
     const command = (name: string, options?: CommandOptions, input?: unknown) =>
       calls
-        .command(name, undefined, input, options, { id: 1, secret: 1 })
+        .command(name, undefined, input, options, { id: 1, secret: 1, featureLevel: 4 })
         .catch((error) => `${error.code} ${error.outcome}`);
     this.got.length = 0;
     return { transport, command };

@@ -129,8 +129,8 @@ export function guardCopiedSources(lookup: Lookup): void {
   const { guard, forbid } = guardsFor(lookup);
   // These two are called too often for a proxy.
   const [{ now }, { random }] = [Date, Math];
-  Date.now = () => lookup()?.nowMs() ?? now();
-  Math.random = () => lookup()?.random() ?? random();
+  Object.assign(Date, { now: () => lookup()?.nowMs() ?? now() });
+  Object.assign(Math, { random: () => lookup()?.random() ?? random() });
   const clock: object = globalThis.Temporal?.Now ?? {};
   for (const name of Object.getOwnPropertyNames(clock)) {
     guard(clock, name, (_, __, ...args) => Reflect.get(Temporal.Now, name)(...args));
