@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Snapshots that take much longer than the timeout of a graceful stop to write, to load or to copy. */
-import type { ClusteredService } from '@aeron/cluster';
+import type { ClusterClient, ClusteredService } from '@aeron/cluster';
+import { CLUSTER_TOGGLE } from '@aeron/cluster/module/base/control-toggle';
 import { Maintenance } from '@aeron/cluster/module/operating/maintenance';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter } from './counter-service.ts';
@@ -35,9 +36,11 @@ function optionsOf(nodes: number, isInBackground: boolean, messageCount = MESSAG
 }
 
 /** Does what a sole member does when it stops. @returns its error, if any, and how long it took. */
-async function takeLastSnapshot(cluster: SimulatedCluster) {
+async function takeLastSnapshot(cluster: SimulatedCluster, client?: ClusterClient | null) {
   const poll = jest.spyOn(Maintenance.prototype, 'poll');
-  await count(await cluster.connect());
+  if (client !== null) {
+    await count(client ?? (await cluster.connect()));
+  }
   await cluster.until(() => poll.mock.contexts.length > 0);
   const startMs = cluster.nowMs;
   const outcomes: (Error | undefined)[] = [];
@@ -84,6 +87,33 @@ it('the last snapshot waits for a slow disk, and a short snapshot logs no progre
     const { error, seconds } = await takeLastSnapshot(cluster);
     expect([error, seconds > 5, progress('SNAPSHOT_PROGRESS')]).toEqual([undefined, true, []]);
   }));
+
+it('the last snapshot is not repeated, and nothing enters the log after it', () =>
+  simulate(optionsOf(1, false), async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const client = await cluster.connect();
+    await takeLastSnapshot(cluster, client);
+    const position = node.counter('COMMIT_POSITION')?.get();
+    client.offer('late');
+    await cluster.advance(500);
+    expect(await takeLastSnapshot(cluster, null)).toEqual({ error: undefined, seconds: 0 });
+    expect([node.counter('SNAPSHOT_COUNT')?.get(), node.counter('COMMIT_POSITION')?.get()]).toEqual([1, position]);
+  }));
+
+it.each(['suspended', 'in an election'])('the last snapshot fails at once if the member is %s', (state) =>
+  simulate(optionsOf(state === 'suspended' ? 1 : 2, false), async (cluster) => {
+    const node = await cluster.awaitLeader();
+    if (state === 'suspended') {
+      node.counter('CONTROL_TOGGLE')?.set(CLUSTER_TOGGLE.SUSPEND);
+      await cluster.advance(200);
+    } else {
+      cluster.nodes.find((each) => each !== node)?.kill();
+      await cluster.until(() => node.electionState === 'CANVASS');
+    }
+    const error = expect.objectContaining({ code: 'CLUSTER' });
+    expect(await takeLastSnapshot(cluster, null)).toEqual({ error, seconds: 0 });
+  }),
+);
 
 it('an empty member logs the progress of a long copy', () =>
   simulate(optionsOf(3, true, 250), async (cluster) => {
