@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The banner says whether some user's work is failing or at risk. The states come from a table of component, way of
- * stopping, and time of opening the page.
+ * The banner says whether some user's work is failing or at risk. The states come from a table of component, event of
+ * the restart table, and time of opening the page. `--explain` must give the same verdict.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { ArchiveClient } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { startDriver } from '../interop/support/drivers.ts';
+import { EVENTS, type EventName } from '../sim/restarts/table.ts';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { servingPid } from '../support/driver-view.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
@@ -24,8 +25,8 @@ const COLOURS = ['good', 'warning', 'critical'];
 interface Running {
   /** What aeron-view gets. */
   readonly directory: string;
-  /** The driver on which `--explain` sees all that the page sees. */
-  readonly driverDirectory?: string;
+  /** What a page gets that opens later. These directories don't have the servers' own files. */
+  readonly driverDirectories: readonly string[];
   stop(signal: NodeJS.Signals): unknown;
 }
 
@@ -35,8 +36,6 @@ interface Component {
   readonly unplanned: Severity;
   readonly says: string;
   readonly tab: string;
-  /** Whether a kill leaves nothing on the driver, which is all that `--explain` reads. */
-  readonly leavesNoTrace?: boolean;
 }
 
 const COMPONENTS = {
@@ -60,7 +59,6 @@ const COMPONENTS = {
     unplanned: 'critical',
     says: '(Archive \\d+ was shut down|The archive)',
     tab: 'Archives',
-    leavesNoTrace: true,
   },
   'an archive with a client': {
     start: () => archive(connectToArchive),
@@ -68,7 +66,6 @@ const COMPONENTS = {
     unplanned: 'critical',
     says: '(Archive \\d+ was shut down, and process|The archive)',
     tab: 'Archives',
-    leavesNoTrace: true,
   },
   'an archive that records': {
     start: () => archive(record),
@@ -99,7 +96,19 @@ const COMPONENTS = {
     tab: 'Clusters',
   },
 } satisfies Record<string, Component>;
-const SIGNALS = ['SIGTERM', 'SIGKILL', 'SIGSTOP'] as const;
+/** The signal with which each event takes a component away. The other events leave it running, or repeat these. */
+const SIGNALS: Readonly<Record<EventName, NodeJS.Signals | undefined>> = {
+  restarts: 'SIGTERM',
+  isKilled: 'SIGKILL',
+  isSuspended: 'SIGSTOP',
+  startsLate: undefined,
+  resolvesLate: undefined,
+  livesBriefly: undefined,
+  overlaps: undefined,
+  moves: undefined,
+  upgrades: undefined,
+  fillsDisk: undefined,
+};
 const OPENINGS = ['before', 'after'] as const;
 
 let viewer: Viewer;
@@ -129,7 +138,7 @@ async function driver(use?: (directory: string) => Promise<unknown>): Promise<Ru
   cleanUps.push(kill);
   const pid = await until(() => servingPid(directory), 'the process of the driver');
   await use?.(directory);
-  return { directory: root, driverDirectory: directory, stop: (signal) => process.kill(pid, signal) };
+  return { directory: root, driverDirectories: [directory], stop: (signal) => process.kill(pid, signal) };
 }
 
 async function archive(use?: (directory: string) => Promise<unknown>): Promise<Running> {
@@ -147,7 +156,12 @@ async function members(count: number): Promise<Running> {
   cleanUps.push(() => nodes.close());
   const leader = await nodes.untilLeader();
   const chosen = [1, 2, 3].slice(0, count).map((offset) => nodes.node((leader + offset) % 3));
-  return { directory: nodes.rootDirectory, stop: (signal) => chosen.map((node) => node.signal(signal)) };
+  const driverDirectories = [0, 1, 2].map((id) => nodes.directory(id, 'driver'));
+  return {
+    directory: nodes.rootDirectory,
+    driverDirectories,
+    stop: (signal) => chosen.map((node) => node.signal(signal)),
+  };
 }
 
 beforeAll(async () => {
@@ -167,22 +181,25 @@ afterEach(async () => {
 afterAll(() => viewer?.close());
 
 const ALL = Object.entries<Component>(COMPONENTS).flatMap(([name, component]) =>
-  SIGNALS.map((signal) => ({ name, signal, component })),
+  Object.entries(EVENTS).flatMap(([key, event]) => {
+    const signal = SIGNALS[key as EventName];
+    return signal === undefined ? [] : { name, event, signal, component };
+  }),
 );
 
 it.each(variants(ALL, ({ name, signal }) => signal === 'SIGTERM' || (signal === 'SIGKILL' && name === 'all members')))(
-  '$name, stopped by $signal',
-  async ({ name, signal, component: { start, planned, unplanned, says, tab, leavesNoTrace } }) => {
+  '$name meets a $event',
+  async ({ name, signal, component: { start, planned, unplanned, says, tab } }) => {
     const { page } = viewer;
     const severity = signal === 'SIGTERM' ? planned : unplanned;
     const colour = severity === 'notice' ? 'good' : severity;
-    const { directory, driverDirectory, stop } = await start();
+    const { directory, driverDirectories, stop } = await start();
     await viewer.open(directory);
     await viewer.sees(/^No problems found/, viewer.findings);
     stop(signal);
     for (const opening of OPENINGS) {
       if (opening === 'after') {
-        await viewer.open(directory);
+        await viewer.open(...driverDirectories);
       }
       if (severity === 'notice') {
         await viewer.press(/^\d+ notices?$/);
@@ -200,8 +217,8 @@ it.each(variants(ALL, ({ name, signal }) => signal === 'SIGTERM' || (signal === 
         expect(COLOURS.slice(0, COLOURS.indexOf(colour) + 1)).toContain(colours.tab);
       }
     }
-    if (driverDirectory !== undefined && !(leavesNoTrace && signal === 'SIGKILL')) {
-      expect((await runTool('aeron-stat', driverDirectory, '--explain')).code).toBe(severity === 'critical' ? 1 : 0);
-    }
+    const [first = '', second] = driverDirectories;
+    const { code, stdout } = await runTool('aeron-stat', second ? directory : first, '--explain', '--json');
+    expect([code, JSON.parse(stdout).findings[0]]).toMatchObject([severity === 'critical' ? 1 : 0, { severity }]);
   },
 );

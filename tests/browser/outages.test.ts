@@ -143,6 +143,9 @@ it('follows a cluster through a slow follower, a failover and the death of all m
   nodes.node(follower).signal('SIGSTOP');
   const card = page.getByRole('article', { name: `Member ${follower}` });
   await viewer.sees(/^Member \d (follower, unreachable|down) Lag [1-9][\d.]* [KM]iB /, card);
+  // The others have a quorum, so the follower's hung threads are only a warning.
+  await viewer.sees(new RegExp(`(warning|critical) Member ${follower} of cluster 0 is`), viewer.findings);
+  expect((await viewer.colours()).banner).toBe('warning');
   await viewer.screenshot('slow-follower');
   nodes.node(follower).signal('SIGCONT');
   await viewer.sees(/^Member \d follower Lag /, card);
@@ -150,8 +153,12 @@ it('follows a cluster through a slow follower, a failover and the death of all m
   const victim = await nodes.untilLeader();
   await kill(victim);
   await viewer.sees(/Member \d of cluster 0 is down/, viewer.findings);
+  await viewer.screenshot('leader-killed', 0);
   const causes = new Set<string>();
   do {
+    // Only a slow election is critical, and then the members say so.
+    const banner = await viewer.findings.evaluate((each) => `${each.className} ${each.textContent}`);
+    expect(banner).toMatch(/^card banner warning|is not ready|in an election for/);
     for (const text of await viewer.findings
       .locator('.finding:has(.critical) b, .finding b:has-text("is down")')
       .allTextContents()) {

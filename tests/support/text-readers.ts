@@ -3,10 +3,7 @@
 
 import { errorLogMessage, formatLogMessage } from '@aeron/base/internal';
 import { ChannelUri, channelsWithAeronUnits, parseIpAddress } from '@aeron/codecs/internal';
-import {
-  LARGE_DATAGRAMS_MESSAGE,
-  parseLargeDatagramsWarning,
-} from '../../packages/driver/src/channels/large-datagrams-warning.ts';
+import { factsOf } from '../../packages/driver/src/observe/error-record.ts';
 
 export interface TextReader {
   /** What comes before the part that a peer repeats. */
@@ -23,7 +20,7 @@ export const TEXT_READERS: Readonly<Record<string, TextReader>> = {
     start: 'rejected: ',
     read: (text) => formatLogMessage(errorLogMessage(new Error(text), 'test', 0)),
   },
-  'error text: diagnosis': { start: LARGE_DATAGRAMS_MESSAGE, read: parseLargeDatagramsWarning },
+  'error text: diagnosis': { start: 'AeronError [AERON]: ', read: factsOf },
 };
 
 export const HONEST_UNIT = 'a';
@@ -40,8 +37,8 @@ export const HOSTILE_UNITS = [
   '?a',
   ',t:',
   ',t:1m',
-  ' mtu=1',
-  LARGE_DATAGRAMS_MESSAGE,
+  '\nCaused by: a.',
+  '\n    fields: "a',
 ];
 
 /** The end keeps a pattern from matching, so that it tries all its ways. */

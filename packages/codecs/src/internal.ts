@@ -85,4 +85,5 @@ export * from './uri/group-channels.ts';
 export { CREATE_KEYS_ADVICE, checkListening } from './uri/listening-check.ts';
 export * from './uri/parameter-kinds.ts';
 export * from './uri/recorded-mtu.ts';
+export * from './uri/recording-gap.ts';
 export * from './uri/recording-start.ts';

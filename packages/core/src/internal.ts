@@ -150,6 +150,7 @@ export { lockUnusedMarkFile } from './mark-file/claim-mark-file.ts';
 export type * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file-header.ts';
+export { readServerList } from './mark-file/server-list.ts';
 export { DELETION_DELAY_MS, LARGE_CLOCK_STEP_MS } from './platform/clock-steps.ts';
 export * from './platform/durable-files.ts';
 export * from './platform/file-names.ts';

@@ -4,7 +4,7 @@ import type { Finding } from '@aeron/driver/internal-findings';
 import { useMemo, useState } from 'preact/hooks';
 import { FIVE_MINUTES_MS } from '../src/snapshot/snapshot.ts';
 import { Archives } from './archives.tsx';
-import { Clusters, clusterKeysOf } from './clusters.tsx';
+import { Clusters } from './clusters.tsx';
 import { Drivers } from './drivers.tsx';
 import { Events } from './events.tsx';
 import { Findings } from './findings.tsx';
@@ -20,29 +20,28 @@ const TABS: Readonly<Record<string, (model: ViewModel) => number>> = {
   Streams: ({ flows }) => flows.length,
   Drivers: ({ drivers }) => drivers.length,
   Archives: ({ drivers }) => drivers.flatMap(({ archives }) => archives).length,
-  Clusters: (model) => clusterKeysOf(model).length,
+  Clusters: ({ clusters }) => clusters.length,
   Topics: ({ clusters }) => clusters.flatMap(({ referenceMember: reference }) => reference?.member.topics ?? []).length,
 };
 const TAB_OF_FINDING: Readonly<Record<string, string>> = {
   ARCHIVE_STOPPED: 'Archives',
   DISK_LOW: 'Archives',
   RECORDINGS_HAVE_GAP: 'Archives',
-  SUBJECT_MESSAGES_DROPPED: 'Streams',
   CONSUMER_STUCK: 'Topics',
   CONSUMER_BEHIND: 'Topics',
   DEAD_LETTERS: 'Topics',
 };
 const MIN_RANGE_MS = 10_000;
 
-function tabOf({ clusterId, code, flowKey }: Finding): string {
-  if (flowKey !== undefined) {
+function tabOf({ clusterId, code, streamId }: Finding): string {
+  if (streamId !== undefined) {
     return 'Streams';
   }
   return TAB_OF_FINDING[code] ?? (clusterId === undefined ? 'Drivers' : 'Clusters');
 }
 
 export function App() {
-  const [chosenTab, setTab] = useUrlState('tab');
+  const [chosenTab, setTab] = useUrlState('tab', 'pushState');
   const tab = Object.hasOwn(TABS, chosenTab) ? chosenTab : 'Streams';
   const [flowKey, setFlowKey] = useUrlState('stream');
   const [lengthMs, setLengthMs] = useState(FIVE_MINUTES_MS);
@@ -57,8 +56,8 @@ export function App() {
   const range: Range = zoom ?? [timeMs - Math.min(lengthMs, historyMs), timeMs];
   const isCurrent = source.mode === 'live' && source.outage === undefined;
   const show = (finding: Finding): void => {
-    setFlowKey(finding.flowKey ?? '');
     setTab(tabOf(finding));
+    setFlowKey(finding.flowKey ?? '');
   };
   return (
     <TimeAxis.Provider value={{ range, zoomTo }}>

@@ -8,6 +8,7 @@ import {
   type DriverState,
   describeClient,
   describeDriver,
+  describeGaps,
   describeMember,
   formatBytes,
   formatCount,
@@ -81,7 +82,7 @@ interface ArchiveProps {
 
 function Archive({ model, driver, archive, filter }: ArchiveProps) {
   const { directory, fullInMs, omittedCount, isCatalogTruncated } = archive;
-  const series = (name: string): string => `archive ${driver.id}/${archive.id} ${name}`;
+  const series = (name: string): string => `archive ${driver.id}/${archive.firstId || archive.id} ${name}`;
   const replayIds = new Set(archive.replayIds);
   const status = archive.stop ?? (driver.status === 'running' && archive.isHung ? 'hung' : driver.status);
   const isRunning = status === 'running';
@@ -90,8 +91,8 @@ function Archive({ model, driver, archive, filter }: ArchiveProps) {
       driverId === driver.id && archiveId === archive.id && OUTAGE_CODES.includes(code),
   );
   const tone = isRunning ? 'good' : (severity ?? 'idle');
-  const stateOf = ({ recorded, bytes }: RecordingState) =>
-    recorded === null && bytes !== null ? (
+  const stateOf = ({ recorded, stopMs, isInterrupted }: RecordingState) =>
+    recorded === null && stopMs !== null && !isInterrupted ? (
       <span class="badge idle">stopped</span>
     ) : (
       <span class={`badge ${recorded === null && isRunning ? 'idle' : tone}`}>
@@ -150,7 +151,7 @@ function Archive({ model, driver, archive, filter }: ArchiveProps) {
           State: stateOf,
           Rate: ({ recorded }) => (recorded && isRunning ? formatRate(recorded.rate) : '–'),
           Size: ({ bytes }) => formatByteSize(bytes),
-          'Gap before': ({ skippedBytes }) => (skippedBytes > 0 ? <b>{formatBytes(skippedBytes)}</b> : '–'),
+          'Gap before': (each) => (each.skippedBytes > 0 ? <b>{describeGaps([each])}</b> : '–'),
           Started: ({ startMs }) => formatTime(startMs, model.timeMs),
           Stopped: ({ stopMs }) => formatTime(stopMs, model.timeMs),
         }}

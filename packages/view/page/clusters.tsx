@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The clusters tab: members, their timeline, and sessions. */
 import {
+  type Cluster,
   clusterText,
   type DriverState,
   describeClient,
   describeDriver,
   describeMember,
   formatBytes,
+  isRetired,
   laggingFollowers,
   type MemberState,
   type SessionState,
   unreachableFollowers,
 } from '@aeron/driver/internal-findings';
 import { useContext } from 'preact/hooks';
-import { downMemberIds, PHASES, type Phase, phaseOf, type TimelineSpan } from '../src/snapshot/snapshot.ts';
+import { PHASES, type Phase, phaseOf, type TimelineSpan } from '../src/snapshot/snapshot.ts';
 import {
   Card,
   Empty,
@@ -36,46 +38,37 @@ const PHASE_COLORS: Readonly<Record<Phase, string>> = {
   down: 'critical',
 };
 
-/**
- * Returns the keys of all clusters, including stopped ones. A new member has a temporary key until it gets an
- * incarnation id. That key is omitted, or it would appear as a separate, stopped cluster.
- */
-export function clusterKeysOf({ clusters, timeline }: ViewModel): string[] {
-  const currentKeys = clusters.map(({ key }) => key);
-  const all = [...new Set([...currentKeys, ...timeline.map(({ clusterKey }) => clusterKey)])];
-  const hasGone = (key: string): boolean => !all.some((other) => other.startsWith(`${key}-`));
-  return all.filter((key) => currentKeys.includes(key) || hasGone(key)).sort();
-}
-
 export function Clusters({ model }: { model: ViewModel }) {
-  const [ids, more] = useTruncatedList(clusterKeysOf(model), 8);
+  const [clusters, more] = useTruncatedList(model.clusters, 8);
   return (
     <>
-      {ids.length === 0 && (
+      {clusters.length === 0 && (
         <Empty title="No cluster is running">
           A cluster runs replicas of a service, which survive the loss of a machine.
         </Empty>
       )}
-      {ids.map((id) => (
-        <Cluster key={id} model={model} id={id} />
+      {clusters.map((cluster) => (
+        <ClusterCard key={cluster.key} model={model} cluster={cluster} />
       ))}
       {more}
     </>
   );
 }
 
-function Cluster({ model, id }: { model: ViewModel; id: string }) {
-  const cluster = model.clusters.find(({ key }) => key === id);
-  const spans = model.timeline.filter(({ clusterKey }) => clusterKey === id);
-  const nodes = (cluster?.nodes ?? [])
+function ClusterCard({ model, cluster }: { model: ViewModel; cluster: Cluster }) {
+  const spans = model.timeline.filter(({ clusterKey }) => clusterKey === cluster.key);
+  const nodes = cluster.nodes
     .map(({ driver, member }) => ({ driver, member, phase: phaseOf(driver, member) }))
     .sort((a, b) => (a.member.memberId ?? 0) - (b.member.memberId ?? 0));
   const leader = nodes
     .filter(({ phase }) => phase === 'leader')
     .sort((a, b) => b.member.termId - a.member.termId)[0]?.member;
-  const downIds = downMemberIds(cluster, spans);
-  const missingIds = downIds.filter((memberId) => !nodes.some(({ member }) => member.memberId === memberId));
-  const degradation = leader && degradationOf(leader, downIds);
+  const downIds = nodes.flatMap(({ member, phase }) =>
+    phase === 'down' && !isRetired(member, cluster) ? member.memberId : [],
+  );
+  const unreachableIds = (leader ? unreachableFollowers(leader) : []).map(({ memberId }) => memberId);
+  const missingIds = unreachableIds.filter((memberId) => !nodes.some(({ member }) => member.memberId === memberId));
+  const degradation = leader && degradationOf(leader, new Set([...downIds, ...unreachableIds]).size);
   const idleText = nodes.some(({ phase }) => phase !== 'down')
     ? 'No leader visible to aeron-view'
     : 'No member is running';
@@ -90,7 +83,7 @@ function Cluster({ model, id }: { model: ViewModel; id: string }) {
   );
   return (
     <Card
-      title={clusterText(id)}
+      title={clusterText(cluster.key)}
       aside={
         <span class={`badge ${tone}`}>
           {leader
@@ -104,12 +97,12 @@ function Cluster({ model, id }: { model: ViewModel; id: string }) {
           <Member key={node.driver.id} {...node} leader={leader} problemTone={problemTone} />
         ))}
         {missingIds.map((memberId) => (
-          <MissingMember key={memberId} memberId={memberId} spans={spans} tone={problemTone} />
+          <MissingMember key={memberId} memberId={memberId} tone={problemTone} />
         ))}
       </div>
       <Timeline spans={spans} />
       <div class="columns">
-        {nodes.length > 0 && <Plot model={model} title="Commit rate" lines={lines} format={formatRate} />}
+        <Plot model={model} title="Commit rate" lines={lines} format={formatRate} />
         <Sessions model={model} leader={leader} />
       </div>
     </Card>
@@ -143,8 +136,7 @@ function Sessions({ model: { flows, drivers }, leader }: { model: ViewModel; lea
 }
 
 /** The reason why a cluster that has a leader is degraded, if any. */
-function degradationOf(leader: MemberState, downIds: readonly number[]): string | undefined {
-  const missingCount = new Set([...downIds, ...unreachableFollowers(leader).map(({ memberId }) => memberId)]).size;
+function degradationOf(leader: MemberState, missingCount: number): string | undefined {
   if (leader.problems.length > 0) {
     return 'is not ready';
   }
@@ -153,20 +145,14 @@ function degradationOf(leader: MemberState, downIds: readonly number[]): string 
 }
 
 /** The card of a member that is not found on any driver in this view. */
-function MissingMember({ memberId, spans, tone }: { memberId: number; spans: readonly TimelineSpan[]; tone: string }) {
-  const last = spans.findLast((span) => span.memberId === memberId && span.phase !== 'down');
+function MissingMember({ memberId, tone }: { memberId: number; tone: string }) {
   return (
     <article class={`member ${tone}`} aria-label={describeMember({ memberId })}>
       <header>
         <h3>{describeMember({ memberId })}</h3>
         <span class="badge">down</span>
       </header>
-      <p>
-        It has stopped, or is unreachable.{' '}
-        {last
-          ? `It was last seen at ${formatClockTime(last.toMs)}, as ${last.phase}.`
-          : 'aeron-view has not seen this member running.'}
-      </p>
+      <p>The leader can't reach it, and aeron-view does not see its files.</p>
     </article>
   );
 }

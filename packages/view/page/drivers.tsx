@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The drivers tab: network, loss, memory, duty cycles and errors. */
+/** The drivers tab: network, paths, loss, memory, duty cycles and errors. */
 import { type DriverState, describeDriver, formatBytes, formatDuration } from '@aeron/driver/internal-findings';
 import {
   Card,
@@ -14,6 +14,9 @@ import {
 } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import type { ViewModel } from './view-model.ts';
+
+/** By the value of the counter `path-limit`. */
+const PATH_LIMITS = ['publishers or subscribers', 'a full link', 'packet loss'];
 
 export function Drivers({ model }: { model: ViewModel }) {
   const [drivers, more] = useTruncatedList(model.drivers, 8);
@@ -74,6 +77,19 @@ function Driver({ model, driver }: { model: ViewModel; driver: DriverState }) {
         />
         <Plot model={model} title="Mapped memory" lines={{ mapped: series('mapped') }} format={formatBytes} />
       </div>
+      {driver.paths.length > 0 && (
+        <Table
+          title="Paths"
+          rows={driver.paths}
+          columns={{
+            Host: ({ host }) => host,
+            'Limited by': ({ limit }) => PATH_LIMITS[limit] ?? '–',
+            Rate: ({ rate }) => formatRate(rate),
+            'Round trip': ({ rttNs }) => formatDuration(rttNs / 1e6),
+            Loss: ({ lossPercent }) => `${lossPercent} %`,
+          }}
+        />
+      )}
       <div class="columns one-two">
         <Table
           title="Duty cycles"

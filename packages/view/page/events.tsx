@@ -11,11 +11,11 @@ export function Events({ model: { events, drivers } }: { model: ViewModel }) {
   return (
     <Card title="Recent events" aside={more}>
       <ol class="events">
-        {visible.map(({ timeMs, text, place }, index) => (
+        {visible.map(({ timeMs, text, place, names }, index) => (
           <li key={index}>
             <time class="muted">{formatClockTime(timeMs)}</time>
             <p>
-              {text} {drivers.length !== 1 && <code>{place}</code>}
+              {text} <span class="muted">{names.join(', ')}</span> {drivers.length !== 1 && <code>{place}</code>}
             </p>
           </li>
         ))}

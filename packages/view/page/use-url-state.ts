@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** State that is kept in the fragment of the URL, so that it survives a reload and can be bookmarked. */
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 
-/** The empty string is the default value, and does not appear in the URL. */
-export function useUrlState(name: string): [string, (value: string) => void] {
+/** The empty string is the default value, and does not appear in the URL. With `pushState`, Back undoes a change. */
+export function useUrlState(
+  name: string,
+  method: 'pushState' | 'replaceState' = 'replaceState',
+): [string, (value: string) => void] {
   const [value, setValue] = useState(() => readFragment().get(name) ?? '');
+  useEffect(() => {
+    const restore = (): void => setValue(readFragment().get(name) ?? '');
+    addEventListener('popstate', restore);
+    return () => removeEventListener('popstate', restore);
+  }, [name]);
   const change = (next: string): void => {
     setValue(next);
     const fragment = readFragment();
@@ -13,7 +21,7 @@ export function useUrlState(name: string): [string, (value: string) => void] {
     } else {
       fragment.set(name, next);
     }
-    history.replaceState(null, '', `#${fragment}`);
+    history[next === value ? 'replaceState' : method](null, '', `#${fragment}`);
   };
   return [value, change];
 }

@@ -2,12 +2,12 @@
 /** The view model that all parts of the page render. */
 import {
   buildFlows,
+  bySeverity,
   type Cluster,
   explain,
   type Finding,
   type Flow,
   groupIntoClusters,
-  SEVERITIES,
   type Severity,
   worstSeverityOf,
 } from '@aeron/driver/internal-findings';
@@ -58,8 +58,4 @@ export function createViewModel(snapshot: Snapshot): ViewModel {
         .map((each) => [each.flowKey, each]),
     ),
   };
-}
-
-function bySeverity(a: Finding, b: Finding): number {
-  return SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
 }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Rules about the channels of recordings on which the archive and its client must agree. Pure functions. */
-import { type ChannelUri, URI_PARAMETERS, type UriParameterKey, uriParameter } from '@aeron/codecs/internal';
+import { type ChannelUri, feedOf, URI_PARAMETERS, type UriParameterKey, uriParameter } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
-import { nameOf } from './recording-names.ts';
 
 /**
  * A channel parameter of a recording request. It makes the archive reject the recording with ACTIVE_RECORDING if the
@@ -18,29 +17,9 @@ export const DELETED_SUFFIX = ' deleted';
 /** A channel parameter of a `KeepRecordingRequest`. It says where the publisher is: LOCAL, REMOTE or ANY. */
 export const SOURCE_PARAMETER = 'source';
 
-/** The parameters that identify a feed. All other parameters are only tuning. */
-const FEED_PARAMETERS = [/[?|]endpoint=([^|]*)/, /[?|]control=([^|]*)/, /[?|]alias=([^|]*)/];
-
 /** Whether two recordings with the same stream id belong to one feed. */
 export function isSameFeed(channel: string, otherChannel: string): boolean {
   return feedOf(channel) === feedOf(otherChannel);
-}
-
-/** A key that is equal for the channels of one feed. */
-export function feedOf(channel: string): string {
-  // A catalog can be long, so the channel is not parsed.
-  const media = channel.includes('aeron:ipc') ? 'ipc' : 'udp';
-  return [media, ...FEED_PARAMETERS.map((pattern) => pattern.exec(channel)?.[1])].join('|');
-}
-
-/** The keys by which a reader finds a recording: its stream id and channel, and then its name, which has no `|`. */
-export function feedKeysOf(recording: {
-  readonly streamId: number;
-  readonly originalChannel: string;
-}): [string] | [string, string] {
-  const key = `${recording.streamId}|${feedOf(recording.originalChannel)}`;
-  const name = nameOf(recording.originalChannel);
-  return name === undefined || name.includes(' ') ? [key] : [key, name];
 }
 
 /** @returns undefined for a name, whose recordings may have any stream id. */

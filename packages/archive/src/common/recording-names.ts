@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The name of a recording is the `alias` of its channel, so the catalog's format is Aeron's. Pure functions. */
-import { ChannelUri, type RecordingStart, skippedBytesOf } from '@aeron/codecs/internal';
+import { ChannelUri, nameOf, type RecordingStart, skippedBytesOf } from '@aeron/codecs/internal';
 import { AeronError, type ArgumentKind, parseDurationMs, withFields } from '@aeron/core/internal';
 
 /** A channel is ASCII, and `|` ends a parameter. */
@@ -25,11 +25,6 @@ export function withName(channel: string, name: string | undefined): string {
     throw new AeronError('INVALID_ARGUMENT', text);
   }
   return ChannelUri.addAliasIfAbsent(channel, name);
-}
-
-export function nameOf(channel: string): string | undefined {
-  // A listing can be long, so the channel is not parsed.
-  return /[?|]alias=([^|]+)/.exec(channel)?.[1];
 }
 
 /** Adds the fields that a descriptor stores in its channel. */

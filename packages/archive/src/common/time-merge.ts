@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Merges the messages of recordings in time order, limits them to a range of times, and paces them. */
 import type { Message } from '@aeron/client';
-import { type RecordingStart, skippedBytesOf } from '@aeron/codecs/internal';
+import {
+  hasLostStart,
+  MissingParts,
+  type RecordingStart,
+  skippedBytesOf,
+  UnreportedGaps,
+} from '@aeron/codecs/internal';
 import { AeronError, type ArgumentKind, type Clock, Expect, withFields } from '@aeron/core/internal';
 import { ClockEras } from './clock-steps.ts';
 import { Pace } from './pace.ts';
-import { hasLostStart, MissingParts, UnreportedGaps } from './recording-gap.ts';
 import { RECORDING_NAME } from './recording-names.ts';
 
 /** The next few recordings are opened this long before their first message is due, so that opening causes no delay. */

@@ -2,7 +2,7 @@
 /** Reads recordings straight from the files of an archive directory. */
 import type { Message } from '@aeron/client';
 import { onAbort } from '@aeron/client/internal';
-import { MAX_POSITION } from '@aeron/codecs/internal';
+import { MAX_POSITION, nameOf } from '@aeron/codecs/internal';
 import {
   checkArgument,
   checkNoNewerFiles,
@@ -20,7 +20,7 @@ import type { RecordingDescriptor } from '../client/control/recording-descriptor
 import { FollowError, rangeDeleted, recordingNotFound } from '../client/following/follow-error.ts';
 import { checkListRange, needsTimes, type RecordingMessagesOptions } from '../client/following/recording-messages.ts';
 import { type ReplayedRecordings, selectReplay, type WithoutOffsets } from '../client/following/replay-selection.ts';
-import { nameOf, OFFSET, type Offset, RECORDING_NAME, withChannelFields } from '../common/recording-names.ts';
+import { OFFSET, type Offset, RECORDING_NAME, withChannelFields } from '../common/recording-names.ts';
 import { inputsWithDeletedRange, noTimesError, RECORDING_IDS, SPEED, TimeMerge } from '../common/time-merge.ts';
 import { frameProblem } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor as CatalogEntry } from '../storage/recording-descriptor.ts';

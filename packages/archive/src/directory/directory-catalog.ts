@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the recordings of an archive directory, and where they end. An archive may be running. */
-import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
+import { FRAME_ALIGNMENT, type ListedRecording } from '@aeron/codecs/internal';
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
-import type { ListedRecording } from '../common/recording-gap.ts';
 import { CATALOG_FILE_NAME, type CatalogProblem, readEntry, scanCatalog } from '../storage/catalog-layout.ts';
 import { type Corruption, readCommitFile } from '../storage/commit-file.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';

@@ -9,11 +9,11 @@ import {
   DATA_HEADER_FLAGS_OFFSET,
   DATA_HEADER_RESERVED_VALUE_OFFSET,
   DATA_HEADER_SESSION_ID_OFFSET,
+  missingBytesOf,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { isMark } from '../common/clock-steps.ts';
 import type { TimedOrigin } from '../common/pace.ts';
-import { missingBytesOf } from '../common/recording-gap.ts';
 import { type TimeEntry, UNKNOWN_TIME } from '../common/time-entries.ts';
 import type { MergedRecording, MergeInput } from '../common/time-merge.ts';
 import type { SegmentStore } from '../storage/segment-store.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses the command line of `export`. */
+import { nameOf } from '@aeron/codecs/internal';
 import { AeronError, type Scheduler, withFields } from '@aeron/core/internal';
-import { nameOf, type Offset, offsetMsOf } from '../common/recording-names.ts';
+import { type Offset, offsetMsOf } from '../common/recording-names.ts';
 
 const ISO_TIME = /^(\d{4}-\d\d-(\d\d))(T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d))?$/;
 const ID_OR_NAME = /^(id|name)=(.+)$/;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Groups recordings by the publisher that made them, and gives each group its own name. Pure functions. */
-import { ChannelUri } from '@aeron/codecs/internal';
-import { feedOf } from '../common/feed-channel.ts';
-import { nameOf } from '../common/recording-names.ts';
+import { ChannelUri, feedOf, nameOf } from '@aeron/codecs/internal';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 
 export type SourceRecording = Pick<

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An in-memory index of recordings. A search scans only one stream, publication or feed, and decodes no entries. */
-import { feedKeysOf } from '../common/feed-channel.ts';
+import { feedKeysOf } from '@aeron/codecs/internal';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import { ownerOf } from './recording-owner.ts';
 

@@ -9,6 +9,7 @@
  *
  * @source aeron-archive/Catalog
  */
+import { feedKeysOf, INTERRUPTED } from '@aeron/codecs/internal';
 import {
   RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET,
   RecordingDescriptorFlyweight,
@@ -17,7 +18,6 @@ import {
 import { AtomicBuffer, type Files, type Task, until } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';
-import { feedKeysOf } from '../common/feed-channel.ts';
 import { type CatalogConfig, CatalogFile, type CatalogSyncMode, type OnCatalogResize } from './catalog-file.ts';
 import { type CatalogFilter, CatalogIndex, findById, lowerBoundIndex } from './catalog-index.ts';
 import {
@@ -44,7 +44,6 @@ import type { CommitRecord } from './commit-file.ts';
 import { CommitRecords } from './commit-records.ts';
 import {
   descriptorProblem,
-  INTERRUPTED,
   type NewRecording,
   NULL_POSITION,
   NULL_TIMESTAMP,

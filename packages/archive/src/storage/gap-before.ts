@@ -1,9 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides which gap is stored with a new recording. See docs/internals/archive.md#following-a-feed. */
-import { ChannelUri, PREVIOUS_STOP_PARAMETER, previousStopOf, RESUMED_AT_PARAMETER } from '@aeron/codecs/internal';
-import { feedKeysOf, isSameFeed } from '../common/feed-channel.ts';
+import {
+  ChannelUri,
+  feedKeysOf,
+  INTERRUPTED,
+  PREVIOUS_STOP_PARAMETER,
+  previousStopOf,
+  RESUMED_AT_PARAMETER,
+} from '@aeron/codecs/internal';
+import { isSameFeed } from '../common/feed-channel.ts';
 import type { Catalog } from './catalog.ts';
-import { INTERRUPTED, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 
 type Start = Pick<
   RecordingDescriptor,

@@ -9,12 +9,6 @@ export const NULL_POSITION = -1;
 /** The `stopTimestamp` value of an active recording. */
 export const NULL_TIMESTAMP = -1;
 
-/**
- * The `correlationId` in the entry of a recording that stopped although its stream had not ended, and no client had
- * asked for that. Java Aeron never reads the field, and an extension overwrites it.
- */
-export const INTERRUPTED = -2;
-
 /** A snapshot of a catalog entry. Later changes to the recording don't affect it. */
 export interface RecordingDescriptor extends RecordingDescriptorFields {
   /** Only VALID recordings are visible to clients. DELETED entries stay until the catalog is compacted. */

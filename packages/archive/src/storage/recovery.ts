@@ -14,6 +14,7 @@
  *
  * @source aeron-archive/Catalog
  */
+import { INTERRUPTED } from '@aeron/codecs/internal';
 import { type Clock, type Files, toError, withFields } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';
@@ -30,7 +31,7 @@ import { mergeCorruption } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
 import { frameProblem } from './frame-cursor.ts';
 import { planProtectedRepair, planUnprotectedRepair, type RepairPlan } from './plan-repair.ts';
-import { INTERRUPTED, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import {
   type IntactEnd,
   inspectProtected,

@@ -4,6 +4,7 @@
  * of a protected recording, with a checksum and a generation. The intact copy with the higher generation wins.
  */
 
+import { INTERRUPTED } from '@aeron/codecs/internal';
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { type ComponentLogger, withFields } from '@aeron/core/internal';
 import { type EpochSpan, mergeSpans, NO_EPOCH, singleEpochSpan } from '../checksum/frame-checksums.ts';
@@ -11,7 +12,7 @@ import { segmentBasePosition } from '../common/segment-files.ts';
 import type { Catalog } from './catalog.ts';
 import { remainingCorruption } from './catalog-rules.ts';
 import { type CommitFileContent, type CommitRecord, listCommitFiles, readCommitFile } from './commit-file.ts';
-import { descriptorProblem, INTERRUPTED, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { findStopPosition } from './recording-end.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
 import type { SegmentBases, SegmentStore } from './segment-store.ts';

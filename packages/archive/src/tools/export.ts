@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `export`: writes recordings into one file, in time order. It changes nothing, so an archive may be running. */
 import type { Message } from '@aeron/client';
-import { skippedBytesOf } from '@aeron/codecs/internal';
+import { deletedBytesBefore, nameOf, skippedBytesOf } from '@aeron/codecs/internal';
 import {
   AeronError,
   checkNoNewerFiles,
@@ -14,8 +14,7 @@ import {
   withFields,
 } from '@aeron/core/internal';
 import { rangeDeleted } from '../client/following/follow-error.ts';
-import { deletedBytesBefore } from '../common/recording-gap.ts';
-import { nameOf, resolveOffset } from '../common/recording-names.ts';
+import { resolveOffset } from '../common/recording-names.ts';
 import {
   checkDistinct,
   inputsWithDeletedRange,

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `list`: a table of the recordings. It changes nothing, so it also works on a running archive. */
 
-import { skippedBytesOf } from '@aeron/codecs/internal';
+import { deletedBytesBefore, nameOf, skippedBytesOf } from '@aeron/codecs/internal';
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { alignColumns, formatBytes, formatDuration } from '@aeron/core/internal';
-import { deletedBytesBefore } from '../common/recording-gap.ts';
-import { nameOf } from '../common/recording-names.ts';
 import { historyOf } from '../directory/directory-catalog.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findIntactEnd } from '../storage/recording-end.ts';

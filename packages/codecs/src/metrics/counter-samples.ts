@@ -38,7 +38,7 @@ import {
   STREAMS_FAMILY,
   UP_FAMILY,
 } from './counter-families.ts';
-import { MAX_REPORTED_STREAMS, type PositionCounter, streamLoadsOf } from './stream-loads.ts';
+import { MAX_REPORTED_STREAMS, type StreamLoad, streamLoadsOf } from './stream-loads.ts';
 
 /** The source of the counters: a connected client, or a `DriverDirectory`, which needs no client. */
 export type CountersSource = (
@@ -107,7 +107,7 @@ function statusSample(family: CounterFamily, value: number): CounterSample {
 
 function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSample[] {
   const samples: CounterSample[] = [];
-  const positions: PositionCounter[] = [];
+  const countersByLog = new Map<number, CounterSample[]>();
   // After a server is killed and restarted, its old counters remain for a few seconds. The old and new counters have
   // the same labels, so keep only the newer one.
   const serverSamples = new Map<string, { readonly sample: CounterSample; readonly registrationId: number }>();
@@ -124,21 +124,20 @@ function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSam
       }
     } else if (entry !== undefined) {
       const { sample, registrationId, referenceId } = entry;
-      const { typeId, value, labels } = sample;
+      const logId = sample.typeId === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId ? referenceId : registrationId;
       samples.push(sample);
-      if (labels['stream_id'] !== undefined) {
-        const logId = typeId === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId ? referenceId : registrationId;
-        const streamId = Number(labels['stream_id']);
-        positions.push({ typeId, value, logId, streamId, channel: labels['channel'] ?? '' });
-      }
+      countersByLog.getOrInsert(logId, []).push(sample);
     }
   }
   const newest = Array.from(serverSamples.values(), ({ sample }) => sample);
-  return [...samples, ...streamSamples(positions), ...newest.flatMap(withDerivedSamples).flatMap(withHistograms)];
+  return [
+    ...samples,
+    ...streamSamples(streamLoadsOf(countersByLog.values())),
+    ...newest.flatMap(withDerivedSamples).flatMap(withHistograms),
+  ];
 }
 
-function streamSamples(positions: readonly PositionCounter[]): CounterSample[] {
-  const loads = streamLoadsOf(positions);
+function streamSamples(loads: readonly StreamLoad[]): CounterSample[] {
   const samples = loads.slice(0, MAX_REPORTED_STREAMS).flatMap((load) =>
     Object.entries(STREAM_LOAD_FAMILIES).map(([property, family]) => ({
       ...statusSample(family, load[property as keyof typeof STREAM_LOAD_FAMILIES]),

@@ -9,13 +9,10 @@ import { DRIVER_COUNTERS } from '../status/driver-counters.ts';
 export const MAX_REPORTED_STREAMS = 100;
 
 /** A counter of a publication, an image or a subscription. */
-export interface PositionCounter {
+interface PositionCounter {
   readonly typeId: number;
   readonly value: number;
-  readonly streamId: number;
-  readonly channel: string;
-  /** The registration id of the publication or the image whose log the position refers to. */
-  readonly logId: number;
+  readonly labels: Readonly<Record<string, string>>;
 }
 
 export interface StreamLoad {
@@ -27,20 +24,19 @@ export interface StreamLoad {
   backpressuredCount: number;
 }
 
-/** Returns the load of each stream, the worst one first. */
-export function streamLoadsOf(counters: readonly PositionCounter[]): StreamLoad[] {
-  const countersByLog = Map.groupBy(counters, ({ logId }) => logId);
+/** Returns the load of each stream, the worst one first. @param logs the counters of each publication and image. */
+export function streamLoadsOf(logs: Iterable<readonly PositionCounter[]>): StreamLoad[] {
   const loads = new Map<string, StreamLoad>();
-  for (const ofLog of countersByLog.values()) {
+  for (const ofLog of logs) {
     const { PUBLISHER_POSITION_CONCURRENT, PUBLISHER_LIMIT, RECEIVER_HWM, SENDER_POSITION, SUBSCRIBER_POSITION } =
       DRIVER_COUNTERS;
     const find = ({ typeId }: { typeId: number }) => ofLog.find((counter) => counter.typeId === typeId);
     const head = find(PUBLISHER_POSITION_CONCURRENT) ?? find(RECEIVER_HWM);
-    if (head === undefined) {
+    if (head?.labels['stream_id'] === undefined) {
       continue;
     }
-    const { streamId, channel, value: position } = head;
-    const media = channel.startsWith('aeron:ipc') ? 'ipc' : 'udp';
+    const [streamId, position] = [Number(head.labels['stream_id']), head.value];
+    const media = head.labels['channel']?.startsWith('aeron:ipc') ? 'ipc' : 'udp';
     const load = loads.getOrInsertComputed(`${streamId} ${media}`, () => ({
       streamId,
       media,

@@ -63,8 +63,12 @@ export function errorFromData(data: ErrorData): Error {
 /** The maximum number of errors to format from one chain of causes, which can be long or circular. */
 const MAX_ERRORS_IN_CHAIN = 16;
 
+/** A last line repeats the error's numeric fields and its `errorCode` as JSON, so that no tool parses the message. */
 export function errorText(error: Error): string {
-  return formatErrorChain(error, new Set());
+  const { fields, errorCode }: { fields?: LogFields; errorCode?: unknown } = isAeronError(error) ? error : {};
+  const numbers = Object.entries(fields ?? {}).filter(([, value]) => typeof value === 'number');
+  const json = JSON.stringify({ ...Object.fromEntries(numbers), errorCode });
+  return formatErrorChain(error, new Set()) + (json === '{}' ? '' : `    fields: ${json}\n`);
 }
 
 /** Whether a string from `errorText` describes a warning. Java Aeron marks its warnings in the same way. */

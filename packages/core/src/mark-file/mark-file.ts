@@ -10,6 +10,7 @@ import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { isRemoved } from '../platform/durable-files.ts';
 import type { Files, MappedFile, OpenFile, Platform } from '../platform/platform.ts';
 import type { MarkFileHeader } from './mark-file-header.ts';
+import { addToServerList } from './server-list.ts';
 
 /** The resources that `claimMarkFile` prepared. */
 export interface ClaimedMarkFile {
@@ -43,11 +44,12 @@ export class MarkFile {
 
   /** Marks startup as complete by writing the version. Other processes read the header only once it has a version. */
   signalReady(version: number, nowMs: number): void {
-    const { header, mapped } = this.#claimedFile;
+    const { header, mapped, platform } = this.#claimedFile;
     this.#isReady = true;
     header.putActive(nowMs);
     header.version = version;
     mapped.sync();
+    addToServerList(platform, this.path);
   }
 
   /**

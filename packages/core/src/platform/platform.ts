@@ -519,6 +519,8 @@ export interface Host {
   /** `linux`, `darwin`, `win32`, … */
   readonly operatingSystem: string;
   readonly hasSharedMemoryDirectory: boolean;
+  /** Where this user's servers list their mark files for tools. A simulated machine has no such list. */
+  readonly serverListDirectory?: string | undefined;
   /** Whether this platform supports `MappedFile.discard`. A file system may still reject the call. */
   readonly canFreePages: boolean;
   /** Environment variables. */

@@ -4,7 +4,6 @@
  * messages. See docs/internals/transport.md#loss-and-flow-control.
  */
 import { AeronError, type DatagramSocket, joinMessages, withFields } from '@aeron/core/internal';
-import { type DroppedStream, LARGE_DATAGRAMS_MESSAGE } from './large-datagrams-warning.ts';
 
 /** Small enough for every IP network. With headers and encryption, such a datagram stays within 576 bytes. */
 export const SMALL_DATAGRAM_BYTES = 512;
@@ -13,11 +12,16 @@ const COMMON_MTU_LENGTHS = [1408, 1184];
 /** How often a warning repeats while its fault lasts, so that tools can tell current faults from past ones. */
 export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
 
+interface DroppedStream {
+  readonly streamId: number;
+  readonly sessionId: number;
+}
+
 /** Warns that the network drops large datagrams. `lostLength` is the lost datagram's length, or an upper bound. */
 export function largeDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
   const mtuLength = COMMON_MTU_LENGTHS.find((length) => length < lostLength) ?? SMALL_DATAGRAM_BYTES;
   const text = joinMessages([
-    `${LARGE_DATAGRAMS_MESSAGE}: small ones arrive, but lost data is never recovered, so the stream is stalled.`,
+    'the network seems to drop large datagrams: small ones arrive, but lost data is never recovered, so the stream is stalled.',
     withFields`Heavy packet loss has the same symptoms, but in that case the stream recovers automatically. If this warning repeats, add the publication again with mtu=${mtuLength} in its channel, or fix the network path:`,
     withFields`streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`,
   ]);

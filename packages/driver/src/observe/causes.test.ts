@@ -4,7 +4,7 @@ import { groupIntoClusters } from './clusters.ts';
 import type { DriverState, Finding } from './driver-state.ts';
 
 function memberDriver(memberId: number, status: string, electionState: string): DriverState {
-  const members = [{ clusterId: 0, incarnationId: 'a', memberId, electionState, followers: [] }];
+  const members = [{ clusterId: 0, incarnationId: 'a', memberId, electionState, followers: [], problems: [] }];
   return { id: `m${memberId}`, status, members, errors: [] } as unknown as DriverState;
 }
 
@@ -32,15 +32,14 @@ it.each([
 });
 
 it("lists the errors of an archive's shutdown under its stop, but not the error that caused it", () => {
-  const logged = (text: string) => ({ ...finding('ERROR_LOGGED', 'driver'), text: `The archive logged: ${text}` });
-  const errors = [
-    logged('counter is closed: counterId=146 registrationId=79 [CLOSED]'),
-    logged('the archive lost its media driver connection: the Aeron client is closed [TERMINATED]'),
-  ];
-  const reason = logged('service interval exceeded: timeout=10s interval=15031ms');
-  const stop = {
-    ...finding('ARCHIVE_STOPPED', 'driver'),
-    text: 'Archive 1 was shut down, so nothing records stream 1.',
-  };
+  const logged = (reportedCode: string) => ({
+    ...finding('ERROR_LOGGED', 'driver'),
+    component: 'archive',
+    reportedCode,
+    text: reportedCode,
+  });
+  const errors = [logged('CLOSED'), logged('TERMINATED')];
+  const reason = logged('CONDUCTOR_SERVICE_TIMEOUT');
+  const stop = finding('ARCHIVE_STOPPED', 'driver');
   expect(groupByCause([stop, ...errors, reason], [], [])).toEqual([{ ...stop, symptoms: errors }, reason]);
 });

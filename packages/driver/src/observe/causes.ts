@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lists symptoms under their root cause. See docs/internals/recovery.md#root-cause-reporting. */
-import { type Cluster, groupBy, hasQuorum, isRetired, isUp } from './clusters.ts';
+import { type Cluster, hasQuorum, isRetired, isUp } from './clusters.ts';
 import {
+  bySeverity,
   type DriverState,
   type Finding,
   type LoggedError,
   RECENT_EVENT_WINDOW_MS,
-  SEVERITIES,
   worstSeverityOf,
 } from './driver-state.ts';
+import { headlineOf } from './error-record.ts';
 import type { FindingCode } from './finding-codes.ts';
 import type { Flow } from './flows.ts';
-import { formatCount } from './format.ts';
+import { formatCount, retirementAdviceOf } from './format.ts';
 import { streamPurposeOf } from './stream-purpose.ts';
 
 /** The findings that indicate a cluster incident. */
@@ -50,7 +51,7 @@ const POSSIBLE_SYMPTOMS = [
 const GENERIC_FAULTS = ['REPAIR_NEEDED', 'NOT_READY'];
 
 /** The errors of a driver that explain why members can't reach each other. The most specific comes first. */
-const SECURITY_KEY_ERROR_CODES = [
+export const SECURITY_KEY_ERROR_CODES = [
   'SECURITY_UNKNOWN_KEY',
   'SECURITY_REJECTED',
   'SECURITY_MISDIRECTED',
@@ -70,45 +71,42 @@ const INCIDENT_SIDE_EFFECTS: readonly FindingCode[] = [
 ];
 
 /** The findings of a stream whose other end is on a driver that has stopped. */
-const STOPPED_PEER_SYMPTOMS: readonly FindingCode[] = [
-  'SENDER_BLOCKED',
-  'SENDER_LIMITED',
-  'NOT_CONNECTED',
-  'GAP_OPEN',
-  'LOSS',
-];
+const isStoppedPeerSymptom = is('SENDER_BLOCKED', 'SENDER_LIMITED', 'NOT_CONNECTED', 'GAP_OPEN', 'LOSS');
 
-const ARCHIVE_OUTAGE = /^ARCHIVE_STOPPED (?!.*was shut down\.$)/;
-const SERVICE_FILE_CORRUPT = /a service file is (still )?corrupt/;
+export const NO_SPACE_CODES = ['ENOSPC', 'STORAGE_SPACE', 'StorageSpaceException'];
+
+type Test = (finding: Finding) => boolean;
+
+function is(...codes: FindingCode[]): Test {
+  return ({ code }) => codes.includes(code);
+}
+
+function logged(component: string, ...codes: string[]): Test {
+  return (each) => each.component === component && codes.includes(each.reportedCode ?? '');
+}
+
+const isArchiveOutage: Test = ({ code, severity }) => code === 'ARCHIVE_STOPPED' && severity !== 'notice';
+const isCorruptServiceFile = logged('service', 'FILE_CORRUPT', 'FILE_ACCESS');
 
 /**
- * Root causes other than cluster incidents. Each is paired with the symptoms that it explains on the same driver. The
- * patterns match a finding's code followed by its text. An earlier cause can explain a later one.
+ * Root causes other than cluster incidents. Each is followed by the symptoms that it explains on the same driver. An
+ * earlier cause can explain a later one.
  */
-const SINGLE_DRIVER_CAUSES: readonly (readonly [cause: RegExp, symptom: RegExp])[] = [
-  [ARCHIVE_OUTAGE, /^(ARCHIVE_STOPPED|STREAM_NOT_RECORDED|CLIENT_TIMEOUTS|SUBSCRIBER_\w+ .*\(archive)/],
-  [ARCHIVE_OUTAGE, /^ERROR_LOGGED The archive logged: .*(lost its media driver connection|\[CLOSED\]$)/],
-  [/^STREAM_NOT_RECORDED/, /^STREAM_NOT_RECORDED/],
-  [/^DISK_LOW/, /^ERROR_LOGGED The archive logged: .*(ENOSPC|disk is almost full)/],
-  [/the directory with ALL files of a service is missing/, SERVICE_FILE_CORRUPT],
-  [/a service file is still corrupt/, SERVICE_FILE_CORRUPT],
+const SINGLE_DRIVER_CAUSES: readonly (readonly [cause: Test, symptom: Test])[] = [
+  [isArchiveOutage, is('ARCHIVE_STOPPED', 'STREAM_NOT_RECORDED', 'CLIENT_TIMEOUTS')],
+  [isArchiveOutage, ({ component, subscriber }) => component === 'archive' && subscriber !== undefined],
+  [isArchiveOutage, logged('archive', 'TERMINATED', 'CLOSED')],
+  [is('STREAM_NOT_RECORDED'), is('STREAM_NOT_RECORDED')],
+  [is('DISK_LOW'), logged('archive', ...NO_SPACE_CODES)],
+  [logged('cluster', 'FILE_ACCESS'), isCorruptServiceFile],
+  [logged('service', 'FILE_ACCESS'), isCorruptServiceFile],
 ];
 
 const INGRESS_STREAM_ID = 101;
-const MAX_HEADLINE_LENGTH = 400;
-const ERROR_CLASS_PREFIX_PATTERN = /^([\w.]*(Error|Exception|Event)( \[\w+\])?: )+((FATAL|ERROR|WARN) - )?/;
-
-export function headlineOf({ text }: LoggedError): string {
-  return text.slice(0, MAX_HEADLINE_LENGTH).split('\n')[0]?.replace(ERROR_CLASS_PREFIX_PATTERN, '') ?? '';
-}
-
-export function loggedErrorCode({ text }: LoggedError): string | undefined {
-  return /^[\w.]+ \[(\w+)\]: /.exec(text)?.[1];
-}
 
 /** Finds the error that stopped a server that uses this driver. Ignores those that caused an in-process restart. */
 export function fatalErrorOf({ errors }: DriverState): LoggedError | undefined {
-  return errors.find(({ text }) => /^[^\n]*: FATAL - /.test(text) && !text.includes('[CLUSTER_RESTART]'));
+  return errors.find(({ isFatal, codes }) => isFatal && !codes.includes('CLUSTER_RESTART'));
 }
 
 /**
@@ -123,7 +121,7 @@ export function findKeyProblem(problem: string, errors: () => readonly LoggedErr
     ? errors().filter(({ ageMs }) => ageMs < RECENT_EVENT_WINDOW_MS)
     : [];
   return SECURITY_KEY_ERROR_CODES.flatMap((code) =>
-    recentErrors.filter((error) => loggedErrorCode(error) === code).map((error) => `${headlineOf(error)} [${code}]`),
+    recentErrors.filter((error) => error.codes[0] === code).map((error) => `${headlineOf(error)} [${code}]`),
   ).slice(0, 1);
 }
 
@@ -133,7 +131,10 @@ export function groupByCause(
   clusters: readonly Cluster[],
   flows: readonly Flow[],
 ): Finding[] {
-  const internalFlowKeys = new Set(flows.filter((flow) => streamPurposeOf(flow) !== undefined).map(({ key }) => key));
+  // The ingress of a member that is down has no reader that would show its purpose.
+  const isInternal = (flow: Flow) =>
+    streamPurposeOf(flow) ?? (flow.source.streamId === INGRESS_STREAM_ID && flow.stoppedPeer?.members[0]);
+  const internalFlowKeys = new Set(flows.filter(isInternal).map(({ key }) => key));
   // An exception in the application's service is not a symptom of an incident.
   const isRelatedToIncident = ({ code, flowKey, reportedCode }: Finding): boolean =>
     flowKey === undefined
@@ -157,7 +158,9 @@ export function groupByCause(
       )
     );
   };
-  const ungrouped = new Set(groupUnderStoppedPeers(findings, flowsByKey));
+  const peerIdOf = ({ flowKey }: Finding) => flowsByKey.get(flowKey)?.stoppedPeer?.id;
+  const isStoppedPeer = is('DRIVER_STOPPED', 'APPLICATION_EXITED');
+  const ungrouped = new Set(groupUnder(findings, [isStoppedPeer, isStoppedPeerSymptom], peerIdOf));
   const incidents = clusters.flatMap((cluster) => {
     const nodesOf = ({ driverId }: Finding) => cluster.nodes.filter(({ driver }) => driver.id === driverId);
     // The stop of a member that the cluster no longer needs is no incident.
@@ -178,10 +181,8 @@ export function groupByCause(
     }
     return withSymptoms(causes, related).map((cause) => withLostQuorum(withAllStoppedMembers(cause, cluster), cluster));
   });
-  const others = SINGLE_DRIVER_CAUSES.reduce(groupWithinDriver, [...ungrouped]);
-  return [...incidents, ...groupByCulprit(deduplicateErrors(others))].map((cause) =>
-    withSeverityOfSymptoms(cause, internalFlowKeys),
-  );
+  const others = SINGLE_DRIVER_CAUSES.reduce((all, rule) => groupUnder(all, rule), [...ungrouped]);
+  return [...incidents, ...groupByCulprit(others)].map((cause) => withSeverityOfSymptoms(cause, internalFlowKeys));
 }
 
 /**
@@ -200,44 +201,25 @@ function withSeverityOfSymptoms(cause: Finding, internalFlowKeys: ReadonlySet<st
   return { ...cause, severity, symptoms };
 }
 
-/** Moves the findings of each stream whose other end has stopped under the finding of that driver. */
-function groupUnderStoppedPeers(
-  findings: readonly Finding[],
-  flowsByKey: ReadonlyMap<string | undefined, Flow>,
-): Finding[] {
-  const peerIdOf = ({ code, flowKey }: Finding): string | undefined =>
-    STOPPED_PEER_SYMPTOMS.includes(code) ? flowsByKey.get(flowKey)?.stoppedPeer?.id : undefined;
-  return findings
-    .filter((finding) => peerIdOf(finding) === undefined)
-    .map((cause) =>
-      cause.code === 'DRIVER_STOPPED' || cause.code === 'APPLICATION_EXITED'
-        ? mergeSymptoms(
-            cause,
-            findings.filter((each) => peerIdOf(each) === cause.driverId),
-          )
-        : cause,
-    );
-}
-
-/** Merges the findings that blame the same process or address. The most severe one represents them. */
+/** Merges the findings that have the same culprit. The most severe one represents them. */
 function groupByCulprit(findings: readonly Finding[]): Finding[] {
-  return [...groupBy(findings, (finding) => finding.culprit ?? finding).values()].map((group) => {
-    const [worst, ...others] = group.sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+  return [...Map.groupBy(findings, (finding) => finding.culprit ?? finding).values()].map((group) => {
+    const [worst, ...others] = group.sort(bySeverity) as [Finding, ...Finding[]];
     const otherCount = new Set(group.map(({ flowKey }) => flowKey)).size - 1;
     const note = ` The same ${worst.culprit?.split(' ')[0]} holds up ${formatCount(otherCount, 'other stream')}.`;
     return mergeSymptoms({ ...worst, text: otherCount === 0 ? worst.text : worst.text + note }, others);
   });
 }
 
-/** Moves the findings that match `symptom` under the first finding of their driver that matches `cause`. */
-function groupWithinDriver(
+/** Moves each finding that matches `symptom` under the first one that matches `cause` on the driver to blame. */
+function groupUnder(
   findings: readonly Finding[],
   [cause, symptom]: (typeof SINGLE_DRIVER_CAUSES)[number],
+  blamedIdOf = ({ driverId }: Finding): string | undefined => driverId,
 ): Finding[] {
-  const matching = (pattern: RegExp) => findings.filter(({ code, text }) => pattern.test(`${code} ${text}`));
-  const [causes, symptoms] = [matching(cause), matching(symptom)];
+  const [causes, symptoms] = [findings.filter(cause), findings.filter(symptom)];
   const causeOf = (finding: Finding): Finding =>
-    (symptoms.includes(finding) && causes.find(({ driverId }) => driverId === finding.driverId)) || finding;
+    (symptoms.includes(finding) && causes.find(({ driverId }) => driverId === blamedIdOf(finding))) || finding;
   return findings
     .filter((finding) => causeOf(finding) === finding)
     .map((root) =>
@@ -309,12 +291,13 @@ function withAllStoppedMembers(cause: Finding, cluster: Cluster): Finding {
     return cause;
   }
   const { symptoms = [], ...original } = cause;
-  const ids = stopped.map(({ member }) => member.memberId ?? '?').sort();
+  const memberIds = stopped.map(({ member }) => member.memberId).sort();
+  const ids = memberIds.map((id) => id ?? '?');
   const [fatal] = stopped.flatMap(({ driver }) => fatalErrorOf(driver) ?? []);
   const reason = fatal === undefined ? '' : ` One of them logged: ${headlineOf(fatal)}`;
   const text = `Members ${ids.join(', ')} of cluster ${stopped[0]?.member.clusterId} are down.${reason}`;
-  const advice = 'Read their logs, and start them again. If you no longer need the cluster, delete their directories.';
-  return { ...cause, text, advice, symptoms: [original, ...symptoms] };
+  const advice = `Read their logs, and start them again. ${retirementAdviceOf(stopped.map(({ member }) => member))}`;
+  return { ...cause, memberIds, text, advice, symptoms: [original, ...symptoms] };
 }
 
 /** Distinguishes an outage from the loss of one follower, which has the same cause. */
@@ -327,15 +310,4 @@ function withLostQuorum(cause: Finding, cluster: Cluster): Finding {
     ? `The remaining members have no ${leaderText}.`
     : 'No running member is visible.';
   return { ...cause, text: `${cause.text} ${note}` };
-}
-
-/** Merges logged errors whose messages differ only in their numbers, and the failed sends of all drivers. */
-function deduplicateErrors(findings: readonly Finding[]): Finding[] {
-  const keyOf = (finding: Finding): unknown => {
-    if (finding.code === 'ERROR_LOGGED') {
-      return finding.text.replace(/\d+/g, '');
-    }
-    return finding.code === 'SHORT_SENDS' ? finding.code : finding;
-  };
-  return [...groupBy(findings, keyOf).values()].map(([first, ...others]) => mergeSymptoms(first, others));
 }

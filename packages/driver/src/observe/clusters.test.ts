@@ -5,6 +5,7 @@ import {
   diagnoseConsumer,
   groupIntoClusters,
   hasQuorum,
+  isDispensable,
   isRetired,
 } from './clusters.ts';
 import type { ConsumerState, DriverState, MemberState } from './driver-state.ts';
@@ -58,23 +59,46 @@ it.each<[string, (string | null)[], number[], string[][]]>([
   expect(groupIntoClusters(drivers).map(({ nodes }) => nodes.map(({ driver }) => driver.id))).toEqual(expected);
 });
 
-/** Each member is a role or its lower case if it is down, and a term. A leader lists the members 0 to 2. */
+/**
+ * Each member is a role or its lower case if it is down, and a term. A member with `!` is not ready, and one with `?` is
+ * in an election. A leader lists the members 0 to 2.
+ */
+function clusterFrom(text: string): Cluster {
+  const drivers = text.split(' ').map(([letter = '', term, mark], memberId) => {
+    const role = /l/i.test(letter) ? 'LEADER' : 'FOLLOWER';
+    const followers = letter === 'L' ? [1, 2].map((id) => ({ memberId: id, lastContactMs: 0 })) : [];
+    const state = { problems: mark === '!' ? ['hung'] : [], electionState: mark === '?' ? 'CANVASS' : 'CLOSED' };
+    const member = { clusterId: 0, incarnationId: 'a', memberId, role, termId: Number(term), followers, ...state };
+    return { status: /[LF]/.test(letter) ? 'running' : 'stopped', members: [member] };
+  });
+  return groupIntoClusters(drivers as unknown as DriverState[])[0] as Cluster;
+}
+
 it.each([
   ['L1 F1 f1', true, false],
   ['L1 f1 f1', false, false],
-  ['F1 F1 l1', false, false],
+  ['F1 F1 l1', true, false],
+  ['F1? F1? l1', true, false],
+  ['F1! F1! l1', false, false],
+  ['F1 l1', false, false],
   ['L2 F2 l1', true, false],
   ['F2 l1', true, false],
   ['l1 f1 f1', false, false],
   ['L1 F1 F1 f1', true, true],
 ])('the members %s have a quorum: %s, and the last is retired: %s', (text, isQuorate, isLastRetired) => {
-  const drivers = text.split(' ').map(([letter = '', term], memberId) => {
-    const role = /l/i.test(letter) ? 'LEADER' : 'FOLLOWER';
-    const followers = letter === 'L' ? [1, 2].map((id) => ({ memberId: id, lastContactMs: 0 })) : [];
-    const member = { clusterId: 0, incarnationId: 'a', memberId, role, termId: Number(term), followers };
-    return { status: /[LF]/.test(letter) ? 'running' : 'stopped', members: [{ ...member, electionState: 'CLOSED' }] };
-  });
-  const [cluster] = groupIntoClusters(drivers as unknown as DriverState[]) as [Cluster];
+  const cluster = clusterFrom(text);
   const last = cluster.nodes.at(-1)?.member as MemberState;
   expect([hasQuorum(cluster), isRetired(last, cluster)]).toEqual([isQuorate, isLastRetired]);
+});
+
+it.each([
+  ['L1 F1 F1!', true],
+  ['L1 f1 F1!', false],
+  ['L1 F1! F1!', false],
+  ['F1 F1 L1!', false],
+  ['L2 F2 L1!', true],
+  ['F1', false],
+])('the members %s serve without the last: %s', (text, expected) => {
+  const cluster = clusterFrom(text);
+  expect(isDispensable(cluster.nodes.at(-1)?.member as MemberState, [cluster])).toBe(expected);
 });

@@ -53,11 +53,11 @@ export interface Cluster {
  */
 export function groupIntoClusters(drivers: readonly DriverState[]): Cluster[] {
   const all = drivers.flatMap((driver) => driver.members.map((member) => ({ driver, member })));
-  return [...groupBy(all, ({ member }) => [member.clusterId, incarnationOf(member, all) ?? []].flat().join('-'))]
+  return [...Map.groupBy(all, ({ member }) => [member.clusterId, incarnationOf(member, all) ?? []].flat().join('-'))]
     .flatMap(([key, nodes]) => {
       const ids = nodes.filter(isUp).flatMap(({ member }) => member.memberId ?? []);
       const isAmbiguous = !key.includes('-') && new Set(ids).size < ids.length;
-      return isAmbiguous ? [...groupBy(nodes, ({ driver }) => `${key}-${driver.id}`)] : [[key, nodes] as const];
+      return isAmbiguous ? [...Map.groupBy(nodes, ({ driver }) => `${key}-${driver.id}`)] : [[key, nodes] as const];
     })
     .map(([key, nodes]) => ({ key, nodes, referenceMember: findReferenceMember(nodes) }));
 }
@@ -74,20 +74,6 @@ function incarnationOf(member: MemberState, all: readonly ClusterNode[]): string
   const [firstId = null, secondId] = new Set(membersWithIncarnation.map((each) => each.member.incarnationId));
   const isMemberIdTaken = membersWithIncarnation.some((each) => isUp(each) && each.member.memberId === member.memberId);
   return member.incarnationId ?? (secondId === undefined && !isMemberIdTaken ? firstId : null);
-}
-
-/** Like `Map.groupBy`, which the page of aeron-view cannot use, because it targets ES2023. */
-export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
-  const groups = new Map<Key, [Item, ...Item[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) {
-      groups.set(keyOf(item), [item]);
-    } else {
-      group.push(item);
-    }
-  }
-  return groups;
 }
 
 function findReferenceMember(nodes: readonly ClusterNode[]): ClusterNode | undefined {
@@ -114,20 +100,33 @@ export function laggingFollowers({ followers }: MemberState): MemberState['follo
 }
 
 /**
- * Whether the visible members show that the cluster can commit. A member keeps its role for a few seconds after others
- * have stopped, so the role alone is no evidence.
+ * Whether the visible members show that the cluster can commit, or is about to elect a leader. A member keeps its role
+ * for a few seconds after others have stopped, so the role alone is no evidence.
  */
 export function hasQuorum({ nodes, referenceMember: reference }: Cluster): boolean {
-  if (reference === undefined) {
-    return false;
+  const fit = nodes.filter((node) => isUp(node) && node.member.problems.length === 0).map(({ member }) => member);
+  const unfit = nodes.map(({ member }) => member).filter(({ memberId }) => fit.every((it) => it.memberId !== memberId));
+  const hasLostLeader = unfit.some(
+    ({ role, termId }) => role === 'LEADER' && termId >= (reference?.member.termId ?? 0),
+  );
+  if (reference === undefined || hasLostLeader || unfit.includes(reference.member)) {
+    return fit.length > unfit.length;
   }
-  const { followers, termId } = reference.member;
-  const upIds = nodes.filter(isUp).map(({ member }) => member.memberId);
-  const down = nodes.map(({ member }) => member).filter(({ memberId }) => !upIds.includes(memberId));
-  const missingIds = [...down, ...unreachableFollowers(reference.member)].map(({ memberId }) => memberId);
+  const { followers } = reference.member;
+  const missingIds = [...unfit, ...unreachableFollowers(reference.member)].map(({ memberId }) => memberId);
   const presentCount = 1 + followers.filter(({ memberId }) => !missingIds.includes(memberId)).length;
-  const hasLostLeader = down.some((member) => member.role === 'LEADER' && member.termId >= termId);
-  return 2 * presentCount > 1 + followers.length && !hasLostLeader;
+  return 2 * presentCount > 1 + followers.length;
+}
+
+export function clusterOf(member: MemberState, clusters: readonly Cluster[]): Cluster | undefined {
+  return clusters.find(({ nodes }) => nodes.some((node) => node.member === member));
+}
+
+/** Whether other members are visible, and serve the clients without this one. */
+export function isDispensable(member: MemberState, clusters: readonly Cluster[]): boolean {
+  const cluster = clusterOf(member, clusters);
+  const isLeader = member.role === 'LEADER' && cluster?.referenceMember?.member === member;
+  return cluster !== undefined && cluster.nodes.length > 1 && !isLeader && hasQuorum(cluster);
 }
 
 /** Whether the cluster no longer needs a member that is down, because it was removed or runs on another driver. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A copy of a driver's counters. Tools read it, because other processes may change the originals at any time. */
+import { STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET } from '@aeron/codecs/internal';
 import {
   AtomicBuffer,
   COUNTER_KEY_OFFSET,
@@ -57,6 +58,11 @@ export class CopiedCounter {
 
   get key(): AtomicBuffer {
     return this.#copy.getCounterKey(this.id);
+  }
+
+  /** The id of the publication, image or subscription, if this is the counter of a stream. */
+  get streamOwnerId(): number {
+    return this.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET);
   }
 
   keyInt32(offset: number): number {

@@ -3,8 +3,8 @@
  * Diagnoses drivers, archives and members that have stopped. A crash is critical, unless a quorum makes up for it. A
  * planned stop is as severe as its effect on the work that depended on the component.
  */
-import { fatalErrorOf, headlineOf, loggedErrorCode } from './causes.ts';
-import { type Cluster, hasQuorum, isRetired, isUp } from './clusters.ts';
+import { fatalErrorOf } from './causes.ts';
+import { type Cluster, clusterOf, hasQuorum, isRetired, isUp } from './clusters.ts';
 import {
   type ArchiveState,
   type Diagnosis,
@@ -13,7 +13,8 @@ import {
   type Severity,
   worstSeverityOf,
 } from './driver-state.ts';
-import { describeClient, describeMember, describeStreams, formatCount } from './format.ts';
+import { headlineOf } from './error-record.ts';
+import { describeClient, describeMember, describeStreams, formatCount, retirementAdviceOf } from './format.ts';
 import { ARCHIVE_REQUEST_STREAM_ID } from './stream-purpose.ts';
 
 const MAX_NAMED_CLIENTS = 3;
@@ -47,11 +48,11 @@ export function diagnoseStoppedDriver(driver: DriverState, clusters: readonly Cl
   ];
   return {
     code: 'DRIVER_STOPPED',
-    reportedCode: fatal && loggedErrorCode(fatal),
+    reportedCode: fatal?.codes[0],
     severity,
     text: sentences.flat().join(' '),
-    advice: adviceOf(isPlanned, members.length > 0 && severity !== 'notice'),
-    ...(members[0] && { clusterId: members[0].clusterId }),
+    advice: adviceOf(isPlanned, members, severity),
+    ...(members[0] && { clusterId: members[0].clusterId, memberIds: [members[0].memberId] }),
   };
 }
 
@@ -62,11 +63,12 @@ export function* diagnoseStoppedServers(driver: DriverState, clusters: readonly 
     const severity = severityOfDownMember(member, clusters);
     yield {
       code: 'MEMBER_STOPPED',
-      reportedCode: fatal && loggedErrorCode(fatal),
+      reportedCode: fatal?.codes[0],
       severity,
       text: downText(member) + (fatal === undefined ? '' : ` The ${fatal.source} logged: ${headlineOf(fatal)}`),
-      advice: adviceOf(fatal === undefined, severity !== 'notice'),
+      advice: adviceOf(fatal === undefined, [member], severity),
       clusterId: member.clusterId,
+      memberIds: [member.memberId],
     };
   }
   // A member reports the problems of its archive itself.
@@ -86,10 +88,12 @@ export function* diagnoseStoppedServers(driver: DriverState, clusters: readonly 
   }
 }
 
-function diagnoseShutDownArchive({ id, recordings }: ArchiveState, driver: DriverState): Diagnosis {
+function diagnoseShutDownArchive({ id, recordings, startMs }: ArchiveState, driver: DriverState): Diagnosis {
   const streamIdsOf = (all: ArchiveState['recordings']) => new Set(all.map(({ streamId }) => streamId));
   const active = driver.archives.flatMap((archive) => archive.recordings.filter(({ recorded }) => recorded !== null));
-  const [recordedIds, activeIds] = [streamIdsOf(recordings), streamIdsOf(active)];
+  // A Java archive does not store which recordings its shutdown has interrupted.
+  const cutOff = recordings.filter(({ isInterrupted, stopMs }) => isInterrupted !== false && (stopMs ?? 0) >= startMs);
+  const [recordedIds, activeIds] = [streamIdsOf(cutOff), streamIdsOf(active)];
   const unrecorded = [...driver.publications, ...driver.images].filter(
     ({ streamId }) => recordedIds.has(streamId) && !activeIds.has(streamId),
   );
@@ -110,17 +114,17 @@ function diagnoseShutDownArchive({ id, recordings }: ArchiveState, driver: Drive
 
 /** Without a member, a cluster has less redundancy. Without a quorum, it serves nobody. */
 function severityOfDownMember(member: MemberState, clusters: readonly Cluster[]): Severity {
-  const cluster = clusters.find(({ nodes }) => nodes.some((node) => node.member === member));
+  const cluster = clusterOf(member, clusters);
   if (cluster === undefined || !hasQuorum(cluster)) {
     return 'critical';
   }
   return isRetired(member, cluster) ? 'notice' : 'warning';
 }
 
-function adviceOf(isPlanned: boolean, isNeededMember: boolean): string {
+function adviceOf(isPlanned: boolean, members: readonly MemberState[], severity: Severity): string {
   const restart = isPlanned ? 'Start it again' : 'Read its error log. If the process exited, restart it';
-  return isNeededMember
-    ? `${restart}. Keep the other members running.`
+  return members.length > 0 && severity !== 'notice'
+    ? `${restart}. Keep the other members running. ${retirementAdviceOf(members)}`
     : `${restart}, or delete its directory if you no longer need it.`;
 }
 

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Diagnoses the problems of one stream. */
-import { parseLargeDatagramsWarning } from '../channels/large-datagrams-warning.ts';
 import { PathLimit } from '../channels/path-limit.ts';
-import { type Diagnosis, type DriverState, MIN_REPORTED_DURATION_MS, RECENT_EVENT_WINDOW_MS } from './driver-state.ts';
+import {
+  type Diagnosis,
+  type DriverState,
+  type Finding,
+  MIN_REPORTED_DURATION_MS,
+  RECENT_EVENT_WINDOW_MS,
+} from './driver-state.ts';
 import { backlogOf, bottleneckOf, type Flow, type FlowReader } from './flows.ts';
 import { channelParameter, describeClient, formatBytes, formatCount, formatDuration } from './format.ts';
-import { relevanceOf } from './stream-purpose.ts';
+import { relevanceOf, serverNameOf } from './stream-purpose.ts';
 
 /** With fewer NAKs, the finding is a notice and not a warning, because any network loses an occasional packet. */
 const MIN_NAKS_FOR_WARNING = 10;
@@ -68,6 +73,25 @@ export function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Gene
   yield* diagnoseLoss(flow);
 }
 
+export function diagnoseSubjects(driver: DriverState, flows: readonly Flow[]): Finding[] {
+  return driver.subjectPublishers.flatMap(({ client, streamId, readers, droppedMessages }) => {
+    const own = flows.filter((flow) => flow.driver === driver && flow.source.streamId === streamId);
+    // A publisher of release 0.4.0 has only the total.
+    return (readers.length > 0 ? readers : [{ name: 'without a name', queuedBytes: 0, behindMs: 0, droppedMessages }])
+      .filter((reader) => reader.droppedMessages.recent > 0 || reader.behindMs >= MIN_REPORTED_DURATION_MS)
+      .map(({ name, queuedBytes, droppedMessages: { recent, value } }) => ({
+        code: recent > 0 ? 'SUBJECT_MESSAGES_DROPPED' : 'SUBJECT_SUBSCRIBER_BEHIND',
+        severity: 'warning',
+        driverId: driver.id,
+        flowKey: own.find((flow) => name.startsWith(`${flow.readers[0]?.subscriber.client.name}@`))?.key,
+        streamId,
+        subscriber: name,
+        text: `The subscriber ${name} does not keep up with the subjects of stream ${streamId}. Its publisher in ${describeClient(client)} holds ${formatBytes(queuedBytes)} for it, and has dropped ${formatCount(value, 'message')}.`,
+        advice: 'Check that it still reads. If it needs only the newest values, subscribe with latest: true.',
+      }));
+  });
+}
+
 /**
  * Diagnoses a network path that drops large datagrams, from a warning in the error log of the sending or the receiving
  * driver. The warning counts only while the stream still requests lost data, because the path may have been repaired
@@ -77,14 +101,14 @@ function diagnoseDroppedDatagrams({ source, images }: Flow, drivers: readonly Dr
   const isAwaitingLostData = images.length === 0 ? source.naks.rate > 0 : images.some(({ gapMs }) => gapMs > 0);
   const warning = (isAwaitingLostData ? drivers : [])
     .flatMap(({ errors }) => errors.filter(({ ageMs }) => ageMs < RECENT_EVENT_WINDOW_MS))
-    .map(({ text }) => parseLargeDatagramsWarning(text))
-    .find((diagnosis) => diagnosis?.streamId === source.streamId && diagnosis.sessionId === source.sessionId);
+    .filter(({ codes }) => codes[0] === 'LARGE_DATAGRAMS_DROPPED')
+    .find(({ fields }) => fields['streamId'] === source.streamId && fields['sessionId'] === source.sessionId);
   return (
     warning && {
       code: 'LARGE_DATAGRAMS_DROPPED',
       severity: 'critical',
       text: `Stream ${source.streamId} is stalled, because the network seems to drop its large datagrams. Small datagrams arrive.`,
-      advice: `Add the publication again with mtu=${warning.mtuLength} in its channel. Or fix the network path: a tunnel or a firewall is the usual cause.`,
+      advice: `Add the publication again with mtu=${warning.fields['mtu']} in its channel. Or fix the network path: a tunnel or a firewall is the usual cause.`,
     }
   );
 }
@@ -205,8 +229,10 @@ function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
   }
 }
 
-function processAsCulprit({ driver, subscriber: { client } }: FlowReader): Pick<Diagnosis, 'culprit'> {
+function processAsCulprit({ driver, subscriber: { client } }: FlowReader): Partial<Diagnosis> {
   return {
+    subscriber: client.name,
+    component: serverNameOf(client.name),
     culprit: client.pid === null ? `process ${driver.id}/${client.id}` : `process ${driver.machine}:${client.pid}`,
   };
 }

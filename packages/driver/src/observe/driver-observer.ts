@@ -17,7 +17,7 @@ import { fatalErrorOf } from './causes.ts';
 import type { CopiedCounter, CounterTable } from './counter-table.ts';
 import type { AgentState, CountReading, DriverState } from './driver-state.ts';
 import { copyUsedPart, ifReadable, openFile, withFile } from './file-copies.ts';
-import { readArchiveProblems, readArchives, readStoppedArchives, withKilledArchives } from './read-archives.ts';
+import { readArchiveProblems, readArchives, readStoppedArchives } from './read-archives.ts';
 import { ClientTracker } from './read-clients.ts';
 import { type CncHeader, copyCounters, copyErrorLog, type ObserverPlatform, readCncHeader } from './read-cnc.ts';
 import { readErrors } from './read-errors.ts';
@@ -46,6 +46,8 @@ export class DriverObserver {
   #lastState: DriverState | undefined;
   #hasRestartedAfterCrash = false;
   readonly #stoppedMembers = new StoppedMembers();
+  /** The first id of the archive in each directory. */
+  readonly #firstArchiveIds = new Map<string, string>();
   #isMissing = false;
   #trends = new Trends();
   #clientTracker = new ClientTracker();
@@ -143,12 +145,14 @@ export class DriverObserver {
   /** Adds the servers that have stopped, and the clients that a stopped driver has left behind. */
   #withRemains(state: DriverState, markFiles: readonly MarkFileInfo[]): DriverState {
     const { archives, members, pid, status } = state;
-    const marks = withKilledArchives(this.#platform, markFiles, state.timedOutClients);
-    const stoppedArchives = readStoppedArchives(this.#platform.files, marks, archives);
+    const stoppedArchives = readStoppedArchives(this.#platform.files, this.#trends, markFiles, archives);
     return {
       ...state,
       strandedClients: status === 'stopped' ? this.#clientTracker.strandedClients(this.#platform, pid) : [],
-      archives: [...archives, ...stoppedArchives].slice(0, MAX_SERVERS_PER_DRIVER),
+      archives: [...archives, ...stoppedArchives].slice(0, MAX_SERVERS_PER_DRIVER).map((each) => ({
+        ...each,
+        firstId: each.directory === null ? each.id : this.#firstArchiveIds.getOrInsert(each.directory, each.id),
+      })),
       members: [...members, ...this.#stoppedMembers.update(members, markFiles)].slice(0, MAX_SERVERS_PER_DRIVER),
     };
   }
@@ -178,8 +182,7 @@ export class DriverObserver {
     const counters = readSystemCounters(table, this.#trends);
     this.#clientTracker.update(this.#platform, table, counters['CLIENT_TIMEOUTS'] ?? NO_COUNT);
     const { clients, timedOutClients } = this.#clientTracker;
-    const marks = withKilledArchives(this.#platform, markFiles, timedOutClients);
-    const sample = { table, timeMs, markFiles: marks, trends: this.#trends, clients };
+    const sample = { table, timeMs, markFiles, trends: this.#trends, clients };
     const losses = ifReadable(() =>
       withFile(files, lossReportPath(directory), (report) =>
         readLossReport(copyUsedPart(report, 0, LOSS_REPORT_LENGTH_MAX)),

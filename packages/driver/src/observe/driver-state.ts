@@ -81,6 +81,16 @@ export interface SubjectPublisherState {
   readonly keptSubjects: number;
   readonly skippedMessages: CountReading;
   readonly droppedMessages: CountReading;
+  readonly readers: readonly SubjectReaderState[];
+}
+
+/** The subscribers of a subject publisher that have one name. */
+export interface SubjectReaderState {
+  readonly name: string;
+  readonly queuedBytes: number;
+  /** How long messages have waited in the publisher without the subscriber catching up. */
+  readonly behindMs: number;
+  readonly droppedMessages: CountReading;
 }
 
 export interface AgentState {
@@ -90,7 +100,15 @@ export interface AgentState {
   readonly slowCycles: CountReading;
 }
 
-export interface LoggedError {
+/** What the rules may know about a logged error. */
+export interface ErrorFacts {
+  /** The code of the error and of each cause, or else its class, as with Java Aeron. Then an archive's `errorCode`. */
+  readonly codes: readonly string[];
+  readonly isFatal: boolean;
+  readonly fields: Readonly<Record<string, number>>;
+}
+
+export interface LoggedError extends ErrorFacts {
   readonly source: string;
   readonly count: number;
   /** Time since the last occurrence. */
@@ -103,7 +121,7 @@ export interface RecordingState {
   readonly id: number;
   readonly streamId: number;
   readonly channel: string;
-  /** The recording's length. Null if the catalog could not be read, or if a crash interrupted the recording. */
+  /** The recording's length. Null if the catalog could not be read. */
   readonly bytes: number | null;
   /** The recording's current position. Null once the recording has stopped. */
   readonly recorded: MetricReading | null;
@@ -111,12 +129,18 @@ export interface RecordingState {
   readonly startMs: number | null;
   /** Null while the recording is active, and if a crash interrupted it. */
   readonly stopMs: number | null;
-  /** The gap: the bytes of the stream that were not recorded between the previous recording and this one. */
+  /** The gap before the recording, as a replay reports it. `UNKNOWN_GAP` if its length is unknown. */
   readonly skippedBytes: number;
+  /** Whether the archive stopped it before its stream ended, and its feed has no later one. Null for Java archives. */
+  readonly isInterrupted: boolean | null;
 }
 
 export interface ArchiveState {
   readonly id: string;
+  /** The archive's first id since the observation began. Unlike `id`, it survives a restart. */
+  readonly firstId: string;
+  /** When the archive started, as epoch time, or 0 if that is unknown. */
+  readonly startMs: number;
   /** Null if the archive's mark file was not found. `freeBytes` and `recordedBytes` are then null too. */
   readonly directory: string | null;
   readonly freeBytes: number | null;
@@ -163,6 +187,8 @@ export interface MemberState {
   /** The same for all members of one cluster. Null for Java members, and until a new member has joined. */
   readonly incarnationId: string | null;
   readonly memberId: number | null;
+  /** The cluster directory of a member that has stopped, if it is known. */
+  readonly directory?: string | undefined;
   readonly role: string;
   /** `CLOSED` if the member has stopped, although its driver may still run. */
   readonly moduleState: string;
@@ -272,16 +298,23 @@ export interface PathState {
 export const SEVERITIES = ['critical', 'warning', 'notice'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
+export function bySeverity(a: Diagnosis, b: Diagnosis): number {
+  return SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
+}
+
 /** The most urgent severity. It decides the banner, the colours of the tabs, and the exit code of `--explain`. */
 export function worstSeverityOf(findings: readonly Pick<Diagnosis, 'severity'>[]): Severity | undefined {
   return SEVERITIES.find((each) => findings.some(({ severity }) => severity === each));
 }
+
+export const UNKNOWN_GAP = 1;
 
 /** A condition is reported only after it has lasted this long. Shorter conditions occur in normal operation. */
 export const MIN_REPORTED_DURATION_MS = 2000;
 /** How long a one-off event, such as a logged error, is still reported after it happened. */
 export const RECENT_EVENT_WINDOW_MS = 30_000;
 
+/** A code with fields. Rules and scripts use only those, and `text` and `advice` are for people. */
 export interface Diagnosis {
   /** A stable identifier of the problem, for scripts to match on. */
   readonly code: FindingCode;
@@ -290,18 +323,23 @@ export interface Diagnosis {
   readonly advice: string;
   /** The code of the underlying member problem or logged error, if any. */
   readonly reportedCode?: string | undefined;
-  /** The member's cluster id, if the finding is about one member. Needed as several clusters can share a driver. */
+  /** The kind of server that logged the error, or that is the subscriber. */
+  readonly component?: string | undefined;
+  /** The member's cluster id, if the finding is about members. Needed as several clusters can share a driver. */
   readonly clusterId?: number;
-  /** The archive's id, if the finding is about one archive. */
+  readonly memberIds?: readonly (number | null)[];
   readonly archiveId?: string;
-  /** Identifies the process or the address that holds up a stream. Findings with the same culprit are one problem. */
+  readonly streamId?: number;
+  /** The name of a subscriber that does not keep up. */
+  readonly subscriber?: string;
+  /** Identifies the process, address or error behind a finding. Findings with the same culprit are one problem. */
   readonly culprit?: string;
 }
 
 export interface Finding extends Diagnosis {
   readonly driverId: string;
   /** The `key` of the `Flow` that the finding is about. Set only if it concerns a single stream. */
-  readonly flowKey?: string;
+  readonly flowKey?: string | undefined;
   /** The findings that this one explains, or that duplicate it. Symptoms are never nested further. */
   readonly symptoms?: readonly Finding[];
 }

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rules that implement the table "Diagnose performance problems" in docs/guides/operating/driver.md. */
-import { parseLargeDatagramsWarning } from '../channels/large-datagrams-warning.ts';
-import { groupByCause, headlineOf, loggedErrorCode } from './causes.ts';
+import { groupByCause, NO_SPACE_CODES } from './causes.ts';
 import {
   type Cluster,
   diagnoseConsumer,
   groupIntoClusters,
+  isDispensable,
   isUp,
   laggingFollowers,
   unreachableFollowers,
 } from './clusters.ts';
 import { diagnoseStoppedDriver, diagnoseStoppedServers } from './diagnose-stops.ts';
-import { diagnoseFlow } from './diagnose-streams.ts';
+import { diagnoseFlow, diagnoseSubjects } from './diagnose-streams.ts';
 import {
   type ArchiveState,
   type Diagnosis,
@@ -21,12 +21,15 @@ import {
   MIN_REPORTED_DURATION_MS,
   RECENT_EVENT_WINDOW_MS,
   SEVERITIES,
+  UNKNOWN_GAP,
 } from './driver-state.ts';
+import { headlineOf, originOf, problemCodeOf } from './error-record.ts';
 import type { FindingCode } from './finding-codes.ts';
 import { buildFlows, type Flow } from './flows.ts';
 import {
   describeClient,
   describeDriver,
+  describeGaps,
   describeMember,
   describeStreams,
   formatBytes,
@@ -52,11 +55,13 @@ export function explain(drivers: readonly DriverState[], flows: readonly Flow[] 
         ...diagnosis,
         driverId: flow.driver.id,
         flowKey: flow.key,
+        streamId: flow.source.streamId,
       })),
     ),
     ...drivers.flatMap((driver) =>
       [...diagnoseDriver(driver, clusters)].map((diagnosis) => ({ ...diagnosis, driverId: driver.id })),
     ),
+    ...drivers.filter(({ status }) => status === 'running').flatMap((driver) => diagnoseSubjects(driver, flows)),
   ];
   const rankOf = ({ code, reportedCode = '', severity }: Finding): number =>
     3 * SEVERITIES.indexOf(severity) +
@@ -140,7 +145,8 @@ function* diagnoseDriver(driver: DriverState, clusters: readonly Cluster[]): Gen
       }));
     }
     for (const member of driver.members.filter((each) => isUp({ driver, member: each }))) {
-      yield* Array.from(diagnoseMember(member), (diagnosis) => ({ ...diagnosis, clusterId: member.clusterId }));
+      const fields = { clusterId: member.clusterId, memberIds: [member.memberId] };
+      yield* Array.from(diagnoseMember(member, isDispensable(member, clusters)), (each) => ({ ...fields, ...each }));
     }
     yield* diagnoseRunningDriver(driver);
   }
@@ -156,20 +162,12 @@ function* diagnoseRunningDriver(driver: DriverState): Generator<Diagnosis> {
       advice: 'Check that its clients have reconnected. Messages that they had not read are lost.',
     };
   }
-  for (const { client, streamId, droppedMessages } of driver.subjectPublishers) {
-    if (droppedMessages.recent > 0) {
-      yield {
-        code: 'SUBJECT_MESSAGES_DROPPED',
-        severity: 'warning',
-        text: `The subject publisher of stream ${streamId} in ${describeClient(client)} discarded ${formatCount(droppedMessages.recent, 'message')} for a slow subscriber.`,
-        advice: 'Make the subscriber read faster. If it needs only the newest values, subscribe with latest: true.',
-      };
-    }
-  }
   for (const [code, { text, advice }] of Object.entries(PROBLEM_COUNTERS)) {
     const count = counters[code]?.recent ?? 0;
     if (count > 0) {
-      yield { code: code as FindingCode, severity: 'warning', text: text(count, driver), advice };
+      // The failed sends of all drivers are one problem.
+      const culprit = code === 'SHORT_SENDS' ? code : `${code} ${driver.id}`;
+      yield { code: code as FindingCode, severity: 'warning', text: text(count, driver), advice, culprit };
     }
   }
   for (const { name, slowCycles, maxCycleNs } of agents.filter((agent) => agent.slowCycles.recent > 0)) {
@@ -182,12 +180,15 @@ function* diagnoseRunningDriver(driver: DriverState): Generator<Diagnosis> {
     };
   }
   for (const error of errors.filter(({ ageMs }) => ageMs < RECENT_EVENT_WINDOW_MS)) {
-    if (parseLargeDatagramsWarning(error.text) !== undefined) {
+    const { codes, fields, source, advice } = error;
+    if (codes[0] === 'LARGE_DATAGRAMS_DROPPED' && 'streamId' in fields) {
       continue; // this warning is reported with its stream instead
     }
-    const reportedCode = loggedErrorCode(error);
-    const text = `The ${error.source} logged: ${headlineOf(error)}${reportedCode ? ` [${reportedCode}]` : ''}`;
-    yield { code: 'ERROR_LOGGED', severity: 'warning', text, advice: error.advice, reportedCode };
+    // A full disk is the cause, whatever has failed because of it.
+    const reportedCode = (source === 'archive' && codes.find((code) => NO_SPACE_CODES.includes(code))) || codes[0];
+    const text = `The ${source} logged: ${headlineOf(error)}${reportedCode ? ` [${reportedCode}]` : ''}`;
+    const [component, culprit] = [source.split(' ')[0], `${source} ${originOf(error)}`];
+    yield { code: 'ERROR_LOGGED', severity: 'warning', text, advice, reportedCode, component, culprit };
   }
   if (freeBytes !== null && freeBytes < LOW_MEMORY_BYTES) {
     yield {
@@ -209,26 +210,26 @@ function diagnoseDisk({ id, freeBytes, fullInMs }: ArchiveState): Diagnosis[] {
   return [{ code: 'DISK_LOW', severity: 'warning', text, advice: 'Add disk space, or purge unneeded recordings.' }];
 }
 
-function diagnoseGaps({ id, recordings }: ArchiveState, { timeMs }: DriverState): Diagnosis[] {
-  const resumed = recordings.filter(
-    ({ skippedBytes, startMs }) => skippedBytes > 0 && timeMs - (startMs ?? 0) < RECENT_EVENT_WINDOW_MS,
-  );
-  if (resumed.length === 0) {
-    return [];
-  }
-  const bytes = resumed.reduce((sum, { skippedBytes }) => sum + skippedBytes, 0);
-  const text = `Archive ${id} is recording again, but has missed ${formatBytes(bytes)} of ${describeStreams(resumed)}.`;
+function diagnoseGaps({ id, recordings, startMs }: ArchiveState, { timeMs, members }: DriverState): Diagnosis[] {
+  const isRecent = (atMs: number | null): boolean => timeMs - (atMs ?? 0) < RECENT_EVENT_WINDOW_MS;
+  const resumed = recordings.filter((each) => each.skippedBytes > 0 && isRecent(each.startMs));
+  // A publisher that ended during the outage leaves no later recording. A member recovers its recordings itself.
+  const hasRestarted = members.length === 0 && isRecent(startMs) && timeMs - startMs >= MIN_REPORTED_DURATION_MS;
+  const cutOff = recordings.filter(({ isInterrupted }) => hasRestarted && isInterrupted);
+  const all = [...resumed, ...cutOff.map((each) => ({ ...each, skippedBytes: UNKNOWN_GAP }))];
+  const text = `Archive ${id} has a gap of ${describeGaps(all)} in its recordings of ${describeStreams(all)}.`;
   const advice = "If the archive was not restarted, it fell behind. Check its disk, or raise the stream's term-length.";
-  return [{ code: 'RECORDINGS_HAVE_GAP', severity: 'warning', text, advice }];
+  return all.length === 0 ? [] : [{ code: 'RECORDINGS_HAVE_GAP', severity: 'warning', text, advice }];
 }
 
-function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
+/** @param isSpare whether the cluster works without this member, so that no user's work fails because of it. */
+function* diagnoseMember(member: MemberState, isSpare: boolean): Generator<Diagnosis> {
   const subject = `${describeMember(member)} of cluster ${member.clusterId}`;
   for (const problem of member.problems) {
-    const reportedCode = /\[(\w+)\]$/.exec(problem)?.[1];
+    const reportedCode = problemCodeOf(problem);
     yield {
       code: 'NOT_READY',
-      severity: reportedCode === 'WAITING' ? 'warning' : 'critical',
+      severity: reportedCode === 'WAITING' || isSpare ? 'warning' : 'critical',
       text: `${subject} is not ready, because ${problem}.`,
       advice:
         (reportedCode !== undefined && Object.hasOwn(MEMBER_ADVICE, reportedCode) && MEMBER_ADVICE[reportedCode]) ||
@@ -247,6 +248,7 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
   for (const { memberId, lastContactMs } of unreachableFollowers(member)) {
     yield {
       code: 'MEMBER_UNREACHABLE',
+      memberIds: [memberId],
       severity: 'warning',
       text: `The leader of cluster ${member.clusterId} has had no contact with member ${memberId} for ${formatDuration(lastContactMs)}.`,
       advice: 'Start that member, or check the network. Do not take another member down in the meantime.',
@@ -255,6 +257,7 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
   for (const { memberId, lagBytes } of laggingFollowers(member)) {
     yield {
       code: 'MEMBER_BEHIND',
+      memberIds: [memberId],
       severity: 'warning',
       text: `Member ${memberId} of cluster ${member.clusterId} is ${formatBytes(lagBytes ?? 0)} behind the leader.`,
       advice: "Check that member's disk, CPU and network. Do not take another member down until it has caught up.",
@@ -270,6 +273,6 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
     yield { code: 'ELECTION', severity, text: `${subject} ${electionText}, in state ${member.electionState}.`, advice };
   } else if (member.uncommittedMs >= MIN_REPORTED_DURATION_MS) {
     const text = `${subject} has new log entries, but has committed none for ${formatDuration(member.uncommittedMs)}.`;
-    yield { code: 'COMMIT_STALLED', severity: 'critical', text, advice };
+    yield { code: 'COMMIT_STALLED', severity: isSpare ? 'warning' : 'critical', text, advice };
   }
 }

@@ -29,9 +29,11 @@ export const FINDING_CODES = {
   DISK_LOW:
     "An archive's disk has less than 1 GiB free, or will be full within ten minutes at the current write rate, despite its disk limits.",
   ARCHIVE_STOPPED:
-    'A standalone archive has stopped, or one of its threads or its disk is hung. After a graceful shutdown this is a notice, unless a client waits for the archive, or a stream that it has recorded is still published.',
+    'A standalone archive has stopped, or one of its threads or its disk is hung. After a graceful shutdown this is a notice, unless a client waits for the archive, or a stream whose recording it has interrupted is still published.',
   STREAM_NOT_RECORDED: 'A publication with `waitForArchive: false` has had no active recording for 2 s.',
-  RECORDINGS_HAVE_GAP: 'An archive has resumed recording after a gap. This is reported for 30 s.',
+  RECORDINGS_HAVE_GAP:
+    'An archive has resumed recording after a gap, or has restarted without resuming a recording. This is reported for 30 s.',
+  SUBJECT_SUBSCRIBER_BEHIND: 'Messages for a subscriber of subjects have piled up in their publisher for 2 s.',
   SUBJECT_MESSAGES_DROPPED: 'A subject publisher discarded messages, because the queue for a subscriber was full.',
   MEMBER_STOPPED:
     'A cluster member has stopped while its driver runs. This is critical unless the visible members have a quorum.',
@@ -47,7 +49,8 @@ export const FINDING_CODES = {
   CONSUMER_BEHIND:
     'A consumer is making progress, but a message has waited 5 minutes for delivery. Retry delays and scheduled delays do not count.',
   DEAD_LETTERS: 'A consumer has messages that failed permanently and became dead letters.',
-  NOT_READY: 'A cluster member reports that it is not ready. The finding names the problem.',
+  NOT_READY:
+    'A cluster member reports that it is not ready. The finding names the problem. This is critical unless the visible members have a quorum without it.',
   DRIVER_STOPPED:
     "A driver has exited or is hung. After a graceful shutdown this is a notice, unless clients still used the driver. A member's driver is critical unless the visible members have a quorum.",
   DRIVER_RESTARTED:

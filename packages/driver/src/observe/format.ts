@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Formats quantities and names for display. */
-import type { ClientState, DriverState, MemberState } from './driver-state.ts';
+import { formatBytes } from '@aeron/base/internal-human-format';
+import {
+  type ClientState,
+  type DriverState,
+  type MemberState,
+  type RecordingState,
+  UNKNOWN_GAP,
+} from './driver-state.ts';
 
 // The page of `aeron-view` uses this module, so it must import nothing that needs Node's types.
 export { formatBytes, formatDuration } from '@aeron/base/internal-human-format';
@@ -29,6 +36,12 @@ export function describeMember({ memberId }: Pick<MemberState, 'memberId'>): str
   return `Member ${memberId ?? '?'}`;
 }
 
+/** A member that has stopped stays a finding until it runs again, so the advice says how to end that. */
+export function retirementAdviceOf(members: readonly MemberState[]): string {
+  const directories = members.flatMap(({ directory }) => directory ?? []).join(', ');
+  return `If you no longer need the cluster, delete ${directories || 'its directories'}.`;
+}
+
 const MAX_NAMED_STREAMS = 5;
 
 export function describeStreams(streams: readonly { readonly streamId: number }[]): string {
@@ -36,6 +49,13 @@ export function describeStreams(streams: readonly { readonly streamId: number }[
   return ids.length > MAX_NAMED_STREAMS
     ? formatCount(ids.length, 'stream')
     : `stream${ids.length === 1 ? '' : 's'} ${ids.join(', ')}`;
+}
+
+/** The total length of the gaps before the recordings. */
+export function describeGaps(recordings: readonly Pick<RecordingState, 'skippedBytes'>[]): string {
+  const known = recordings.filter(({ skippedBytes }) => skippedBytes !== UNKNOWN_GAP);
+  const length = formatBytes(known.reduce((sum, { skippedBytes }) => sum + skippedBytes, 0));
+  return known.length === 0 ? 'unknown length' : `${known.length < recordings.length ? 'at least ' : ''}${length}`;
 }
 
 /** Reads a channel parameter without the URI parser, because a counter's label may truncate the channel. */

@@ -20,23 +20,18 @@ export function stuckAgents(
 ): string[] {
   const heartbeats = readCounters(counters, typeId, (id) =>
     isWatched(counters.getCounterKey(id))
-      ? ([counters.getCounterLabel(id).split(' ', 1)[0], counters.getRoundedCounterValue(id)] as const)
+      ? { label: counters.getCounterLabel(id), value: counters.getRoundedCounterValue(id) }
       : undefined,
   );
   return findStuckAgents(heartbeats, nowMs);
 }
 
-/**
- * Like `stuckAgents`, for heartbeats that were already read. @param heartbeats each agent's name and last heartbeat, in
- * Unix ms.
- */
-export function findStuckAgents(
-  heartbeats: readonly (readonly [string | undefined, number])[],
-  nowMs: number,
-): string[] {
+/** Like `stuckAgents`, for counters that were already read. Each value is the last heartbeat, in Unix ms. */
+export function findStuckAgents(heartbeats: readonly { label: string; value: number }[], nowMs: number): string[] {
   // After a restart, the killed agent's counter remains for a few seconds next to the new one, so use only the newest
   // heartbeat.
-  const newestHeartbeatByName = new Map(heartbeats.toSorted(([, a], [, b]) => a - b));
+  const sorted = heartbeats.toSorted((a, b) => a.value - b.value);
+  const newestHeartbeatByName = new Map(sorted.map(({ label, value }) => [label.split(' ', 1)[0], value]));
   return [...newestHeartbeatByName]
     .filter(([, timeMs]) => timeMs > 0 && nowMs - timeMs > STUCK_AFTER_MS)
     .map(

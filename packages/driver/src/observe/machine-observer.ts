@@ -3,16 +3,16 @@
  * Finds and samples this machine's drivers, with their archives and cluster members. It never writes to their files.
  */
 import { cncFilePath } from '@aeron/codecs/internal';
-import { type Files, NS_PER_MS } from '@aeron/core/internal';
+import { type Files, NS_PER_MS, readServerList } from '@aeron/core/internal';
 import { DriverObserver } from './driver-observer.ts';
 import { type DriverState, RECENT_EVENT_WINDOW_MS } from './driver-state.ts';
 import { ifReadable, withFile } from './file-copies.ts';
 import { type ObserverPlatform, readCncHeader } from './read-cnc.ts';
-import { type MarkFileInfo, parentDirectoryOf, readMarkFileInfo } from './read-mark-files.ts';
+import { parentDirectoryOf, readMarkFileInfo } from './read-mark-files.ts';
 
 /**
  * Scanning all processes for Aeron files is expensive. The scan is repeated only after both this many samples and
- * `SEARCH_AFTER_MS` have passed, or when an archive or a member appears.
+ * `SEARCH_AFTER_MS` have passed. It finds Java's servers, which do not list their mark files.
  */
 const SEARCH_AFTER_SAMPLES = 15;
 const SEARCH_AFTER_MS = 15_000;
@@ -31,13 +31,12 @@ export class MachineObserver {
   #nextSearch = { sample: 0, timeMs: Number.NEGATIVE_INFINITY };
   /** The files of stopped drivers that were found to concern nobody. They are read again after the next scan. */
   readonly #leftovers = new Set<string>();
-  #serverListKey = '';
   #sampleCount = 0;
   #nextId = 1;
 
   /**
    * @param directories the directories of drivers, archives or clusters, or their parent directories. If the list is
-   * empty, every running driver is observed.
+   * empty, every running driver is observed, and every server that has stopped.
    */
   constructor(platform: ObserverPlatform, directories: readonly string[]) {
     this.#platform = platform;
@@ -54,11 +53,14 @@ export class MachineObserver {
       // reported as unreadable.
       return found.length > 0 ? found : [cncFilePath(root)];
     });
-    const markPaths = new Set([...rootFiles, ...this.#mappedFiles].filter((path) => !isCncFile(path)));
+    const listed = ifReadable(() => readServerList(this.#platform)) ?? [];
+    const markPaths = new Set([...rootFiles, ...this.#mappedFiles, ...listed].filter((path) => !isCncFile(path)));
     const markFiles = [...markPaths].flatMap((path) => readMarkFileInfo(files, path, clock.epochMs()) ?? []);
-    const directories = new Set(
-      this.#rootDirectories.length > 0 ? this.#driversUnderRoots(rootFiles, markFiles) : this.#discoverDrivers(),
-    );
+    const selected = new Set(this.#rootDirectories.length > 0 ? rootFiles : [...this.#discoverDrivers(), ...listed]);
+    const directories = new Set([
+      ...[...selected].filter(isCncFile).map((path) => this.#canonical(parentDirectoryOf(path))),
+      ...markFiles.filter(({ path }) => selected.has(path)).map(({ driverDirectory }) => driverDirectory),
+    ]);
     const all = [...new Set([...directories, ...this.#observers.keys()])]
       .sort()
       .map((directory) =>
@@ -70,7 +72,6 @@ export class MachineObserver {
       this.#observerOf(directory).close();
       this.#observers.delete(directory);
     }
-    this.#detectNewServers(drivers);
     return drivers;
   }
 
@@ -120,49 +121,26 @@ export class MachineObserver {
     }
   }
 
-  #detectNewServers(drivers: readonly DriverState[]): void {
-    const servers = drivers
-      .flatMap(({ id, archives, members }) => [...archives.map((archive) => archive.id), ...members.map(() => id)])
-      .join();
-    if (servers !== this.#serverListKey) {
-      this.#serverListKey = servers;
-      this.#nextSearch = { sample: 0, timeMs: Number.NEGATIVE_INFINITY };
-    }
-  }
-
-  #driversUnderRoots(paths: readonly string[], markFiles: readonly MarkFileInfo[]): string[] {
-    const parents = new Set(paths.map(parentDirectoryOf));
-    return [
-      ...paths.filter(isCncFile).map((path) => this.#canonical(parentDirectoryOf(path))),
-      ...markFiles.filter(({ directory }) => parents.has(directory)).map(({ driverDirectory }) => driverDirectory),
-    ];
-  }
-
   /**
-   * Returns the directories of the drivers to observe. A driver that stops during the observation stays in the list.
+   * Returns the CnC files of the drivers to observe. A driver that stops during the observation stays in the list.
    * One that stopped earlier is included only if it has left servers or clients behind.
    */
   #discoverDrivers(): string[] {
-    const observed = [...this.#observers.keys()].filter((directory) => this.#exists(cncFilePath(directory)));
-    const found = [...defaultCncFiles(this.#platform), ...this.#mappedFiles.filter(isCncFile)]
-      .filter((path) => !this.#observers.has(parentDirectoryOf(path)) && this.#exists(path))
-      .filter((path) => this.#isRunning(path) || this.#hasLeftSomethingBehind(path));
-    return [...observed, ...found.map((path) => this.#canonical(parentDirectoryOf(path)))];
+    return [...[...this.#observers.keys()].map(cncFilePath), ...defaultCncFiles(this.#platform), ...this.#mappedFiles]
+      .filter((path) => isCncFile(path) && this.#exists(path))
+      .filter((path) => this.#observers.has(parentDirectoryOf(path)) || this.#isRelevant(path));
   }
 
-  #isRunning(cncPath: string): boolean {
+  #isRelevant(cncPath: string): boolean {
     const platform = this.#platform;
-    return (
-      ifReadable(() => withFile(platform.files, cncPath, (file) => readCncHeader(platform, file).isRunning)) === true
+    const isRunning = ifReadable(() =>
+      withFile(platform.files, cncPath, (file) => readCncHeader(platform, file).isRunning),
     );
-  }
-
-  #hasLeftSomethingBehind(cncPath: string): boolean {
-    if (this.#leftovers.has(cncPath)) {
-      return false;
+    if (isRunning || this.#leftovers.has(cncPath)) {
+      return isRunning === true;
     }
     this.#leftovers.add(cncPath);
-    const observer = new DriverObserver(this.#platform, '', parentDirectoryOf(cncPath));
+    const observer = new DriverObserver(platform, '', parentDirectoryOf(cncPath));
     const { members, archives, strandedClients } = observer.sample([]);
     observer.close();
     return members.length + archives.length + strandedClients.length > 0;

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '@aeron/cluster/consensus/states';
 import { clusterCounter } from '@aeron/cluster/status/cluster-counter-details';
 import {
@@ -18,7 +18,8 @@ import {
 } from '@aeron/codecs/internal';
 import { MarkFileHeaderFlyweight } from '@aeron/codecs/internal-archive';
 import { StubDriver } from '@aeron/codecs/testing/stub-driver';
-import { AtomicBuffer, nodePlatform } from '@aeron/core/internal';
+import { AtomicBuffer, nodePlatform, readServerList } from '@aeron/core/internal';
+import { addToServerList } from '@aeron/core/mark-file/server-list';
 import { parseDrivers } from '@aeron/view/snapshot/snapshot-schema';
 import * as fc from 'fast-check';
 import { itUnless, NOT_POSIX } from '../../../../tests/support/skips.ts';
@@ -30,8 +31,7 @@ jest.spyOn(files, 'usableSpace').mockReturnValue(2 ** 40); // a full disk would 
 // The drivers of other tests stay out of it.
 const list = files.list.bind(files);
 jest.spyOn(files, 'list').mockImplementation((path) => (['/proc', '/dev/shm'].includes(path) ? [] : list(path)));
-const isReallyAlive = host.isProcessAlive.bind(host);
-const isProcessAlive = jest.spyOn(host, 'isProcessAlive');
+const { serverListDirectory } = host;
 let nowMs = 1_000_000;
 const platform = { files, host, clock: { epochMs: () => nowMs, nanoTime: () => nowMs * 1e6 } };
 let directory: string;
@@ -39,12 +39,13 @@ let driver: StubDriver;
 let observer: MachineObserver;
 
 beforeEach(() => {
-  isProcessAlive.mockImplementation(isReallyAlive);
   directory = realpathSync(mkdtempSync(join(tmpdir(), 'aeron-observed-')));
+  Object.assign(host, { serverListDirectory: join(directory, 'servers') });
   driver = new StubDriver();
   observer = new MachineObserver(platform, [directory]);
 });
 afterEach(() => {
+  Object.assign(host, { serverListDirectory });
   observer.close();
   rmSync(directory, { recursive: true, force: true });
 });
@@ -284,31 +285,35 @@ it('keeps a member whose counters were freed, also if it has no mark file', () =
   expect(findingsAfter(1000)).toEqual([]);
 });
 
-it.each([
-  ['keeps an archive that was killed', 'archive', false, ['crashed']],
-  ['does not take a restarting archive for a killed one', 'archive', true, []],
-  ["does not blame an archive in another container for an application's timeout", 'feed', false, []],
-])('%s, while its last heartbeat is recent', (_what, name, isAlive, stops) => {
+/** Writes and lists the mark file of an archive. It is too deep to be found below the driver's directory. */
+function addArchive(name: string, activityTimestamp: number, aeronDirectory = directory): string {
   const mark = AtomicBuffer.allocate(8192);
-  Object.assign(new MarkFileHeaderFlyweight().wrapAndApplyHeader(mark, 0), {
-    activityTimestamp: nowMs,
-    pid: 4712,
-    controlChannel: '',
-    localControlChannel: '',
-    eventsChannel: '',
-    aeronDirectory: directory,
-  });
-  files.write(join(directory, 'archive-mark.dat'), mark.bytes);
-  isProcessAlive.mockImplementation((pid) => pid !== 4712 || isAlive);
-  driver.set(
-    driver.add({ typeId: 11, key: new Uint8Array(8), label: `client-heartbeat: id=0 name=${name} version=1` }),
-    nowMs,
-  );
-  expect(findingsAfter(0)).toEqual([]);
-  driver = new StubDriver();
-  driver.set(SystemCounterId.CLIENT_TIMEOUTS, 1);
-  expect(codesAfter(1000)).toEqual([stops.length > 0 ? 'ARCHIVE_STOPPED' : 'CLIENT_TIMEOUTS']);
-  expect(observer.sample()[0]?.archives.map(({ stop }) => stop)).toEqual(stops);
+  const channels = { controlChannel: '', localControlChannel: '', eventsChannel: '' };
+  const header = new MarkFileHeaderFlyweight().wrapAndApplyHeader(mark, 0);
+  Object.assign(header, { activityTimestamp, ...channels, aeronDirectory });
+  const path = join(directory, 'a/b/c/d', name, 'archive-mark.dat');
+  files.createDirectories(dirname(path));
+  files.write(path, mark.bytes);
+  addToServerList(platform, path);
+  return path;
+}
+
+it('keeps an archive without counters, and reports it once its heartbeat is overdue', () => {
+  addArchive('killed', nowMs);
+  expect(codesAfter(1000)).toEqual([]);
+  expect(observer.sample()[0]?.archives).toMatchObject([{ stop: null }]);
+  expect(findingsAfter(5000)).toMatchObject([{ code: 'ARCHIVE_STOPPED', severity: 'critical' }]);
+});
+
+it("finds a server that has stopped and deleted its driver's directory, until its own is deleted", () => {
+  const path = addArchive('gone', 1, join(directory, 'deleted'));
+  observer = new MachineObserver(platform, []);
+  const sample = () => observer.sample().filter((each) => each.directory.startsWith(directory));
+  expect(explain(sample())).toMatchObject([{ code: 'DRIVER_STOPPED', severity: 'critical' }]);
+  rmSync(path);
+  expect(sample()).toEqual([]);
+  const next = addArchive('next', 1);
+  expect(readServerList(platform)).toEqual([next]);
 });
 
 it.each([
@@ -330,6 +335,22 @@ it('warns for 30 s about subject messages that were dropped', () => {
   findingsAfter(0);
   driver.set(dropped, 3);
   expect([codesAfter(1000), codesAfter(30_000)]).toEqual([['SUBJECT_MESSAGES_DROPPED'], []]);
+});
+
+it.each([
+  [[100, 200, 200, 300], ['SUBJECT_SUBSCRIBER_BEHIND']],
+  [[400, 300, 200, 100], []],
+  [[0, 0, 0, 0], []],
+])('judges a subscriber of subjects whose backlog is %j', (backlogs, codes) => {
+  const stream = { registrationId: 1, sessionId: 0, streamId: 4, channel: 'aeron:ipc' };
+  const row = SUBJECT_COUNTERS.SUBJECT_SUBSCRIBER_QUEUED;
+  driver.add(streamCounter(SUBJECT_COUNTERS.SUBJECT_SUBSCRIBERS, stream));
+  const queued = driver.add(streamCounter({ ...row, label: `${row.label} subscriber=edge` }, stream));
+  const findings = backlogs.map((bytes) => {
+    driver.set(queued, bytes);
+    return findingsAfter(1000);
+  });
+  expect(findings.at(-1)).toMatchObject(codes.map((code) => ({ code, subscriber: 'edge', streamId: 4 })));
 });
 
 it('reports why a leader is not ready, for as long as that lasts', () => {

@@ -11,16 +11,15 @@ import {
 import type { Files } from '@aeron/core/internal';
 import type { CounterType } from './counter-table.ts';
 import { diskFullInMs } from './disk-forecast.ts';
-import type { ArchiveState, ClientState, MetricReading, PublicationState, RecordingState } from './driver-state.ts';
+import type { ArchiveState, PublicationState, RecordingState } from './driver-state.ts';
 import { ifReadable } from './file-copies.ts';
 import { channelParameter } from './format.ts';
 import { findStuckAgents } from './heartbeats.ts';
-import { type Catalog, readCatalog } from './read-catalog.ts';
-import type { ObserverPlatform } from './read-cnc.ts';
+import { type Catalog, readCatalog, scanLength } from './read-catalog.ts';
 import type { MarkFileInfo } from './read-mark-files.ts';
 import { channelFromLabel } from './read-streams.ts';
 import { type DriverSample, MAX_SERVERS_PER_DRIVER } from './sample.ts';
-import { serverNameOf } from './stream-purpose.ts';
+import type { Trends } from './trends.ts';
 
 /** Reads the archives that have counters in the driver. */
 export function readArchives(
@@ -36,28 +35,21 @@ export function readArchives(
       const archiveId = readArchiveId(sessions.key);
       const id = String(archiveId);
       const counterOf = (type: CounterType) => table.of(type).find(({ key }) => readArchiveId(key) === archiveId);
-      const total = (type: CounterType, parts: readonly (MetricReading | null)[]): MetricReading => {
-        const counter = counterOf(type);
-        return counter === undefined ? sumReadings(parts) : trends.reading(`total ${type.typeId} ${id}`, counter.value);
-      };
+      const total = (type: CounterType) => trends.reading(`total ${type.typeId} ${id}`, counterOf(type)?.value);
       const replays = publications.filter((publication) => isReplay(publication, sessions.ownerId));
-      const directory = marks.find((mark) => mark.archiveId === id)?.directory;
-      const catalog = directory === undefined ? undefined : readCatalog(files, directory);
+      const mark = marks.find((each) => each.archiveId === id);
+      const catalog = mark && readCatalog(files, mark.directory);
       const active = activeRecordings(sample, archiveId, catalog);
-      const stored = storedState(files, catalog, active);
+      const stored = storedState(files, trends, catalog, active);
       const limits = diskLimitsInLabel(counterOf(ARCHIVE_COUNTERS.DISK_LIMITS)?.label ?? '');
-      const segmentLengthOf = (recordingId: number): number => catalog?.entries.get(recordingId)?.segmentLength ?? 0;
+      const segmentLengthOf = (each: number): number => catalog?.entries.get(each)?.segmentFileLength ?? 0;
       return {
         ...stored,
         id,
-        written: total(
-          ARCHIVE_COUNTERS.TOTAL_WRITE_BYTES,
-          active.map(({ recorded }) => recorded),
-        ),
-        read: total(
-          ARCHIVE_COUNTERS.TOTAL_READ_BYTES,
-          replays.map(({ position }) => position),
-        ),
+        firstId: id,
+        startMs: mark?.startMs ?? 0,
+        written: total(ARCHIVE_COUNTERS.TOTAL_WRITE_BYTES),
+        read: total(ARCHIVE_COUNTERS.TOTAL_READ_BYTES),
         sessionCount: sessions.value,
         isHung: findHungThreads(sample, id).length > 0,
         stop: null,
@@ -68,46 +60,39 @@ export function readArchives(
     });
 }
 
-/**
- * Marks an archive as crashed if its process is gone and the driver has timed out an archive's client. Otherwise a
- * killed archive would vanish from the page for the seconds until its mark file's heartbeat is overdue. Both signs are
- * needed, because a running archive in another container has no visible process either.
- */
-export function withKilledArchives(
-  { host }: ObserverPlatform,
-  markFiles: readonly MarkFileInfo[],
-  timedOutClients: readonly ClientState[],
-): readonly MarkFileInfo[] {
-  if (!timedOutClients.some(({ name }) => serverNameOf(name) === 'archive')) {
-    return markFiles;
-  }
-  return markFiles.map((mark) =>
-    mark.archiveId !== undefined && mark.stop === undefined && !host.isProcessAlive(mark.pid)
-      ? { ...mark, stop: 'crashed' }
-      : mark,
-  );
-}
-
-/** Reads the archives of which only the files are left. The driver frees the counters of an archive that stops. */
+/** Reads the archives without counters. One that was just killed counts as running until its heartbeat is overdue. */
 export function readStoppedArchives(
   files: Files,
+  trends: Trends,
   markFiles: readonly MarkFileInfo[],
   counted: readonly ArchiveState[],
 ): ArchiveState[] {
   const idle = { value: 0, rate: 0 };
   const activity = { written: idle, read: idle, sessionCount: 0, isHung: false, fullInMs: null, replayIds: [] };
-  return markFiles.flatMap(({ archiveId: id, stop, directory }) =>
-    id === undefined || stop === undefined || counted.some((archive) => archive.id === id)
+  return markFiles.flatMap(({ archiveId: id, stop = null, directory, startMs }) =>
+    id === undefined || counted.some((archive) => archive.id === id)
       ? []
-      : { ...storedState(files, readCatalog(files, directory), []), ...activity, id, stop },
+      : {
+          ...storedState(files, trends, readCatalog(files, directory), []),
+          ...activity,
+          id,
+          firstId: id,
+          startMs,
+          stop,
+        },
   );
 }
 
-function storedState(files: Files, catalog: Catalog | undefined, active: readonly RecordingState[]) {
+function storedState(files: Files, trends: Trends, catalog: Catalog | undefined, active: readonly RecordingState[]) {
   const activeIds = new Set(active.map(({ id }) => id));
   const stopped = [...(catalog?.entries.values() ?? [])]
-    .map(({ recording }) => recording)
-    .filter(({ id }) => !activeIds.has(id));
+    .filter(({ recordingId }) => !activeIds.has(recordingId))
+    .map((entry) => {
+      const { recording } = entry;
+      const directory = catalog?.directory ?? '';
+      const scan = (): number => ifReadable(() => scanLength(files, directory, entry)) ?? 0;
+      return { ...recording, bytes: recording.bytes ?? trends.constant(`length ${directory} ${recording.id}`, scan) };
+    });
   const recordings = [...active, ...stopped.reverse()];
   // A mark file can be on a different disk from its archive, so its directory counts only if the catalog is there too.
   return {
@@ -136,20 +121,11 @@ export function readArchiveProblems(sample: DriverSample): string[] {
 
 /** Describes an archive's hung threads. A Java archive has no heartbeat counters, so its mark file is used instead. */
 function findHungThreads({ table, markFiles, timeMs }: DriverSample, archiveId: string): string[] {
-  const heartbeats = table
-    .of(ARCHIVE_COUNTERS.HEARTBEAT)
-    .filter(({ key }) => String(readArchiveId(key)) === archiveId)
-    .map(({ label, value }) => [label.split(' ', 1)[0], value] as const);
+  const heartbeats = table.of(ARCHIVE_COUNTERS.HEARTBEAT).filter(({ key }) => String(readArchiveId(key)) === archiveId);
   const markHeartbeats = markFiles
     .filter((mark) => mark.archiveId === archiveId)
-    .map(({ activityTimestampMs }) => ['archive', activityTimestampMs] as const);
+    .map(({ activityTimestampMs }) => ({ label: 'archive', value: activityTimestampMs }));
   return findStuckAgents(heartbeats.length > 0 ? heartbeats : markHeartbeats, timeMs);
-}
-
-/** Adds up readings. This is the fallback for an archive that has no counters for its total bytes written and read. */
-function sumReadings(parts: readonly (MetricReading | null)[]): MetricReading {
-  const sum = (field: keyof MetricReading) => parts.reduce((total, part) => total + (part?.[field] ?? 0), 0);
-  return { value: sum('value'), rate: sum('rate') };
 }
 
 /**
@@ -179,6 +155,7 @@ function activeRecordings(
         startMs: entry?.recording.startMs ?? null,
         stopMs: null,
         skippedBytes: entry?.recording.skippedBytes ?? 0,
+        isInterrupted: false,
         recorded: trends.reading(`recorded ${archiveId} ${id}`, counter.value),
       };
     });

@@ -17,11 +17,13 @@ import { ERROR_LOG_LENGTH_MAX, readErrors } from './read-errors.ts';
 const MARK_HEADER_LENGTH = 8192;
 
 export interface MarkFileInfo {
+  readonly path: string;
   readonly directory: string;
   readonly driverDirectory: string;
   readonly errors: readonly LoggedError[];
   readonly archiveId?: string;
   readonly pid: number;
+  readonly startMs: number;
   /** The Unix time of the server's last heartbeat. Zero or negative after a graceful shutdown. */
   readonly activityTimestampMs: number;
   /** Undefined while the server sends heartbeats. A server that hangs looks like one that crashed. */
@@ -42,9 +44,11 @@ export function readMarkFileInfo(files: Files, path: string, nowMs: number): Mar
       const log = copyUsedPart(file, MARK_HEADER_LENGTH, Math.min(header.errorBufferLength, ERROR_LOG_LENGTH_MAX));
       const { aeronDirectory, activityTimestamp, pid } = header;
       const common = {
+        path,
         directory: parentDirectoryOf(path),
         driverDirectory: ifReadable(() => files.canonical(aeronDirectory)) ?? aeronDirectory,
         pid,
+        startMs: header.startTimestamp,
         activityTimestampMs: activityTimestamp,
         stop: stopOf(activityTimestamp, nowMs),
       };

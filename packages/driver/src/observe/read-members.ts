@@ -43,9 +43,7 @@ export function readMembers(sample: DriverSample, streams: Streams): MemberState
       const commitPosition = counterValue(CLUSTER_COUNTERS.COMMIT_POSITION);
       const incarnationId = counterValue(CLUSTER_COUNTERS.INCARNATION_ID);
       const appendPosition = appendPositionOf(sample, streams, state.ownerId);
-      const heartbeats = [...countersOf(CLUSTER_COUNTERS.HEARTBEAT), ...table.of(ARCHIVE_COUNTERS.HEARTBEAT)].map(
-        ({ label, value }) => [label.split(' ', 1)[0], value] as const,
-      );
+      const heartbeats = [...countersOf(CLUSTER_COUNTERS.HEARTBEAT), ...table.of(ARCHIVE_COUNTERS.HEARTBEAT)];
       const commit = trends.reading(`commit ${clusterId}`, commitPosition);
       return {
         clusterId,
@@ -173,19 +171,23 @@ export class StoppedMembers {
     for (const member of counted.filter(({ moduleState }) => moduleState !== 'CLOSED')) {
       this.#lastSeen.set(member.clusterId, { member, hadMarkFile: hasMarkFile(member.clusterId) });
     }
-    const marked = markFiles.flatMap(({ member, stop }) => (member && stop ? member : []));
+    const marked = markFiles.flatMap(({ member, stop, directory }) => (member && stop ? { ...member, directory } : []));
     const unmarked = [...this.#lastSeen].flatMap(([id, { member, hadMarkFile }]) =>
       hadMarkFile || hasMarkFile(id) ? [] : member,
     );
     return [...marked, ...unmarked]
       .filter(({ clusterId }) => !isCounted(clusterId))
-      .map(({ clusterId, memberId }) => stoppedMember(clusterId, memberId, this.#lastSeen.get(clusterId)?.member));
+      .map((each) => stoppedMember(each, this.#lastSeen.get(each.clusterId)?.member));
   }
 }
 
-function stoppedMember(clusterId: number, memberId: number | null, last: MemberState | undefined): MemberState {
+function stoppedMember(
+  { clusterId, memberId, directory }: Pick<MemberState, 'clusterId' | 'memberId' | 'directory'>,
+  last: MemberState | undefined,
+): MemberState {
   return {
     clusterId,
+    directory,
     incarnationId: last?.incarnationId ?? null,
     memberId,
     role: last?.role ?? 'UNKNOWN',

@@ -5,11 +5,11 @@ import {
   DRIVER_COUNTERS,
   RECORDING_KEY,
   readChannelCounterKey,
-  STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET,
   STREAM_COUNTER_KEY_SESSION_ID_OFFSET,
   STREAM_COUNTER_KEY_STREAM_ID_OFFSET,
   type StreamLoss,
   SUBJECT_COUNTERS,
+  subscriberInLabel,
 } from '@aeron/codecs/internal';
 import { parseSize } from '@aeron/core/internal';
 import type { CopiedCounter, CounterType } from './counter-table.ts';
@@ -141,8 +141,17 @@ export function readPaths({ table }: DriverSample): PathState[] {
 export function readSubjectPublishers(sample: DriverSample): SubjectPublisherState[] {
   const { trends, clients } = sample;
   const groups = groupCounters(sample, SUBJECT_COUNTERS.SUBJECT_SUBSCRIBERS, Object.values(SUBJECT_COUNTERS));
-  return groups.map(({ id, counter, find }) => {
+  return groups.map(({ id, counter, all, find }) => {
     const { streamId, channel } = streamIdentityOf(counter);
+    const readers = [...Map.groupBy(all, ({ label }) => subscriberInLabel(label))].flatMap(([name, counters]) => {
+      const read = (type: CounterType): number => counters.find(({ typeId }) => typeId === type.typeId)?.value ?? 0;
+      const key = `${id} ${name}`;
+      const queuedBytes = read(SUBJECT_COUNTERS.SUBJECT_SUBSCRIBER_QUEUED);
+      const dropped = trends.count(`dropped ${key}`, read(SUBJECT_COUNTERS.SUBJECT_SUBSCRIBER_DROPPED_MESSAGES));
+      const isShrinking = trends.reading(`room ${key}`, -queuedBytes).rate > 0;
+      const behindMs = trends.conditionDurationMs(`behind ${key}`, queuedBytes > 0 && !isShrinking);
+      return name === undefined ? [] : { name, queuedBytes, behindMs, droppedMessages: dropped };
+    });
     return {
       id,
       streamId,
@@ -154,6 +163,7 @@ export function readSubjectPublishers(sample: DriverSample): SubjectPublisherSta
       keptSubjects: find(SUBJECT_COUNTERS.SUBJECT_KEPT_VALUES)?.value ?? 0,
       skippedMessages: trends.count(`skipped ${id}`, find(SUBJECT_COUNTERS.SUBJECT_SKIPPED_MESSAGES)?.value ?? 0),
       droppedMessages: trends.count(`dropped ${id}`, find(SUBJECT_COUNTERS.SUBJECT_DROPPED_MESSAGES)?.value ?? 0),
+      readers,
     };
   });
 }
@@ -192,8 +202,7 @@ function readSubscriber(
   sourceId: number,
   { position: available, window }: { readonly position: number; readonly window?: ReceiverWindow | undefined },
 ): SubscriberState {
-  const id = counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET);
-  const { value } = counter;
+  const { value, streamOwnerId: id } = counter;
   const consumed = trends.reading(`consumed ${sourceId} ${id}`, value);
   // The backlog at which the window counts as full. It is less than the window, because the sender learns of the
   // subscriber's progress only in steps, and so never quite fills the window.
@@ -246,6 +255,7 @@ interface CounterGroup {
   readonly id: number;
   /** The counter of the main type. */
   readonly counter: CopiedCounter;
+  readonly all: readonly CopiedCounter[];
   /** The positions of the subscribers that read its log. */
   readonly readers: readonly CopiedCounter[];
   /** @param labelPrefix tells counters apart that share a type. */
@@ -254,13 +264,13 @@ interface CounterGroup {
 
 /** Returns a group for each counter of the main type, with the counters of `types` that have its registration id. */
 function groupCounters({ table }: DriverSample, main: CounterType, types: readonly CounterType[]): CounterGroup[] {
-  const idOf = (counter: CopiedCounter): number => counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET);
   const counters = types.flatMap((type) => table.of(type));
-  const countersById = Map.groupBy(counters, idOf);
+  const countersById = Map.groupBy(counters, (each) => each.streamOwnerId);
   const readersById = Map.groupBy(table.of(DRIVER_COUNTERS.SUBSCRIBER_POSITION), (each) => Number(each.referenceId));
-  return Array.from(new Map(table.of(main).map((counter) => [idOf(counter), counter])), ([id, counter]) => ({
+  return Array.from(new Map(table.of(main).map((each) => [each.streamOwnerId, each])), ([id, counter]) => ({
     id,
     counter,
+    all: countersById.get(id) ?? [],
     readers: readersById.get(id) ?? [],
     find: ({ typeId }, prefix = '') =>
       countersById.get(id)?.findLast((each) => each.typeId === typeId && each.label.startsWith(prefix)),

@@ -38,6 +38,14 @@ export class Trends {
     return { value, rate: Math.round((growth * 100_000) / Math.max(this.#elapsedMs, 1)) / 100, recent };
   }
 
+  /** Computes a value once, and keeps it for as long as every sample asks for it. */
+  constant(key: string, compute: () => number): number {
+    const entry = this.#currentEntries.get(key) ?? this.#previousEntries.get(key);
+    const value = entry?.value ?? compute();
+    this.#currentEntries.set(key, { value, sinceMs: this.#nowMs, recent: 0 });
+    return value;
+  }
+
   /** Returns how long the condition `key` has been true in every sample. The time restarts when `value` changes. */
   conditionDurationMs(key: string, isTrue: boolean, value = 0): number {
     if (!isTrue) {

@@ -6,8 +6,9 @@
  * @source aeron-samples/AeronStat, aeron_stat.c
  */
 
+import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, DURATION_FORMS, delay, parseDurationMs, printable, withFields } from '@aeron/core/internal';
-import { type Finding, MIN_REPORTED_DURATION_MS, worstSeverityOf } from '../observe/driver-state.ts';
+import { type DriverState, type Finding, MIN_REPORTED_DURATION_MS, worstSeverityOf } from '../observe/driver-state.ts';
 import { explain } from '../observe/explain.ts';
 import { buildFlows, describeUnobservedEnds } from '../observe/flows.ts';
 import { formatCount } from '../observe/format.ts';
@@ -50,28 +51,33 @@ export function filterSnapshot(snapshot: DriverSnapshot, filter: CounterFilter):
   return { ...snapshot, counters: snapshot.counters.filter((row) => passesFilter(filter, row)) };
 }
 
-// `aeron-stat --explain`: watches a driver briefly, and prints the findings that aeron-view shows.
+// `aeron-stat --explain`: watches the drivers briefly, and prints the findings that aeron-view shows.
 
 const SAMPLE_INTERVAL_MS = 500;
 const MAX_SHOWN_SYMPTOMS = 5;
 const EXPLAIN_DURATION_MS = MIN_REPORTED_DURATION_MS + 2 * SAMPLE_INTERVAL_MS;
 
 /**
- * Samples the driver for a few seconds, and prints the findings.
+ * Samples what aeron-view would show, and prints the findings. The default directory stands for the whole machine.
  *
  * @returns whether a finding is critical.
  * @throws the errors of `openCncFile`.
  */
 export async function* explainStat(context: ToolContext): AsyncGenerator<string, boolean> {
-  // opened only to wait for a starting driver, and to fail in the same way as the other tools
-  (await openCncFile(context)).close();
-  const observer = new MachineObserver(context.platform, [context.directory]);
+  const { platform, directory } = context;
+  const isDefault = directory === platform.files.canonical(defaultAeronDirectory(platform.host));
+  using cleanup = new DisposableStack();
+  const observer = cleanup.adopt(new MachineObserver(platform, isDefault ? [] : [directory]), (each) => each.close());
   let drivers = observer.sample();
+  if (drivers.every(({ status }) => status === 'unreadable')) {
+    // opened only to wait for a starting driver, and to fail in the same way as the other tools
+    (await openCncFile(context)).close();
+    drivers = observer.sample();
+  }
   for (let watchedMs = 0; watchedMs < EXPLAIN_DURATION_MS && !context.signal.aborted; watchedMs += SAMPLE_INTERVAL_MS) {
     await delay(context.platform.scheduler, SAMPLE_INTERVAL_MS, context.signal);
     drivers = observer.sample();
   }
-  observer.close();
   if (context.signal.aborted) {
     return false;
   }
@@ -81,31 +87,36 @@ export async function* explainStat(context: ToolContext): AsyncGenerator<string,
   const isCritical = worstSeverityOf(findings) === 'critical';
   if (context.json) {
     yield jsonLine({
-      findings: findings.map(findingToJson),
+      findings: findings.map((finding) => findingToJson(finding, drivers)),
       ...(unobserved !== undefined && { unseen: unobserved }),
     });
     return isCritical;
   }
   const result = findings.length === 0 ? 'no problems found' : formatCount(findings.length, 'finding');
   const summary = `Watched ${formatCount(flows.length, 'stream')} for ${EXPLAIN_DURATION_MS / 1000} s: ${result}.`;
-  yield joinLines(
-    [summary, ...(unobserved === undefined ? [] : [unobserved]), ...findings.flatMap(formatFinding)].map(printable),
-  );
+  const lines = findings.flatMap((each) => formatFinding(each, drivers.length > 1 ? directoryOf(each, drivers) : ''));
+  yield joinLines([summary, ...(unobserved === undefined ? [] : [unobserved]), ...lines].map(printable));
   return isCritical;
 }
 
-function findingToJson({ code, severity, text, advice, symptoms }: Finding): object {
-  return { code, severity, text, advice, ...(symptoms && { symptoms: symptoms.map(findingToJson) }) };
+function directoryOf({ driverId }: Finding, drivers: readonly DriverState[]): string {
+  return drivers.find(({ id }) => id === driverId)?.directory ?? '';
 }
 
-export function formatFinding({ severity, text, advice, symptoms = [] }: Finding): string[] {
+function findingToJson(finding: Finding, drivers: readonly DriverState[]): object {
+  const { code, severity, text, advice, symptoms, driverId: _id, flowKey: _key, culprit: _culprit, ...rest } = finding;
+  const fields = { directory: directoryOf(finding, drivers), ...rest };
+  return { code, severity, fields, text, advice, symptoms: symptoms?.map((each) => findingToJson(each, drivers)) };
+}
+
+export function formatFinding({ severity, text, advice, symptoms = [] }: Finding, directory = ''): string[] {
   // Remove duplicates, because symptoms of different streams can have the same text.
   const texts = [...new Set(symptoms.map((symptom) => symptom.text))];
   const hiddenCount = texts.length - MAX_SHOWN_SYMPTOMS;
   return [
     '',
     `${severity}: ${text}`,
-    `  ${advice}`,
+    `  ${advice}${directory && ` The driver's directory is ${directory}.`}`,
     ...texts.slice(0, MAX_SHOWN_SYMPTOMS).map((symptom) => `  symptom: ${symptom}`),
     ...(hiddenCount > 0 ? [`  ${formatCount(hiddenCount, 'more symptom')}. Use --json to list all`] : []),
   ];

@@ -7,7 +7,7 @@
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import { printable } from '@aeron/core/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
-import { groupByStream, type StreamCounter, type StreamGroup } from './counter-info.ts';
+import { groupByStream, type StreamGroup } from './counter-info.ts';
 import { takeSnapshot, warnIfDriverStopped } from './driver-snapshot.ts';
 import { jsonLine } from './text.ts';
 import { cncFileLine, joinLines, type ToolContext } from './tool-context.ts';
@@ -68,148 +68,68 @@ function subscriberLine(
 // Calculates the backlog at each stage of a stream: how far the sender is behind the publisher, and each subscriber
 // behind its source. Pure. @source aeron-samples/BacklogStat
 
-/** All positions are stream positions in bytes. */
-export interface PublisherBacklog {
+/** A position in bytes, with the id of its publication, image or subscription. */
+interface Stage {
   readonly registrationId: number;
-  /** The publisher's position when the driver last sampled it. The current position can be higher. */
   readonly position: bigint;
-  readonly remainingWindow: bigint;
 }
 
-export interface SenderBacklog {
-  readonly registrationId: number;
-  readonly position: bigint;
-  /** Bytes not sent yet. Negative if the sender is ahead of the publisher's sampled position. */
-  readonly backlog: bigint;
-  readonly remainingWindow: bigint;
-}
-
-export interface ReceiverBacklog {
-  readonly registrationId: number;
-  readonly position: bigint;
-  readonly highWaterMark: bigint;
-}
-
-export interface SubscriberBacklog {
-  readonly registrationId: number;
-  readonly position: bigint;
+interface SubscriberBacklog extends Stage {
   /** The publication whose log the subscriber reads, over IPC or as a spy. Undefined if it reads an image. */
   readonly publicationId: number | undefined;
-  /**
-   * How many bytes the subscriber is behind the highest received position, or behind the publication whose log it
-   * reads. Undefined if neither position is known.
-   */
+  /** How far it is behind the highest received position, or behind its publication. Undefined if neither is known. */
   readonly backlog: bigint | undefined;
 }
 
-export interface StreamBacklog extends Omit<StreamGroup, 'counters'> {
-  readonly publisher: PublisherBacklog | undefined;
-  readonly sender: SenderBacklog | undefined;
-  readonly receiver: ReceiverBacklog | undefined;
+interface StreamBacklog extends Omit<StreamGroup, 'counters'> {
+  /** The position is the one that the driver last sampled. The current position can be higher. */
+  readonly publisher: (Stage & { readonly remainingWindow: bigint }) | undefined;
+  /** The backlog is negative if the sender is ahead of the publisher's sampled position. */
+  readonly sender: (Stage & { readonly backlog: bigint; readonly remainingWindow: bigint }) | undefined;
+  readonly receiver: (Stage & { readonly highWaterMark: bigint }) | undefined;
   /** Sorted by registration id. */
   readonly subscribers: readonly SubscriberBacklog[];
 }
 
-const COUNTER_TYPE_IDS = {
-  PUBLISHER_LIMIT: DRIVER_COUNTERS.PUBLISHER_LIMIT.typeId,
-  PUBLISHER_POSITION: DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT.typeId,
-  SENDER_POSITION: DRIVER_COUNTERS.SENDER_POSITION.typeId,
-  SENDER_LIMIT: DRIVER_COUNTERS.SENDER_LIMIT.typeId,
-  RECEIVER_POSITION: DRIVER_COUNTERS.RECEIVER_POSITION.typeId,
-  RECEIVER_HWM: DRIVER_COUNTERS.RECEIVER_HWM.typeId,
-  SUBSCRIBER_POSITION: DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId,
-  PER_IMAGE: DRIVER_COUNTERS.CUBIC_RTT.typeId,
-} as const;
-const STREAM_TYPE_IDS: ReadonlySet<number> = new Set(Object.values(COUNTER_TYPE_IDS));
+/** The counter of each stage's position, and that of its upper bound. */
+const STAGES = {
+  publisher: [DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT, DRIVER_COUNTERS.PUBLISHER_LIMIT],
+  sender: [DRIVER_COUNTERS.SENDER_POSITION, DRIVER_COUNTERS.SENDER_LIMIT],
+  receiver: [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM],
+};
+const STREAM_TYPES = [...Object.values(STAGES).flat(), DRIVER_COUNTERS.SUBSCRIBER_POSITION, DRIVER_COUNTERS.CUBIC_RTT];
 
 /** Returns the backlog of each stream, sorted by session, stream and channel. */
-function streamBacklogs(counters: readonly CopiedCounter[]): StreamBacklog[] {
-  const groups = groupByStream(counters, STREAM_TYPE_IDS);
-  const publishers = groups.flatMap((group) => findPublisher(group.counters) ?? []);
-  return groups.map((group) => computeStreamBacklog(group, publishers));
+function streamBacklogs(all: readonly CopiedCounter[]): StreamBacklog[] {
+  const groups = groupByStream(all, STREAM_TYPES);
+  const publishers = groups.flatMap(({ counters }) => findStage(counters, 'publisher')[0] ?? []);
+  return groups.map(({ counters, ...stream }) => {
+    const [publisher, publisherLimit] = findStage(counters, 'publisher');
+    const [sender, senderLimit] = findStage(counters, 'sender');
+    const [receiver, highWaterMark] = findStage(counters, 'receiver');
+    const backlog = (publisher?.position ?? 0n) - (sender?.position ?? 0n);
+    const subscribers = counters
+      .filter(({ typeId }) => typeId === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId)
+      .map(({ streamOwnerId: registrationId, exactValue: position, referenceId }) => {
+        // The publication is looked up by its id rather than by channel, because the two URIs can differ.
+        const source = receiver ? undefined : publishers.find((each) => each.registrationId === Number(referenceId));
+        const backlog = receiver ? highWaterMark - position : source && source.position - position;
+        return { registrationId, position, publicationId: source?.registrationId, backlog };
+      });
+    return {
+      ...stream,
+      publisher: publisher && { ...publisher, remainingWindow: publisherLimit - publisher.position },
+      sender: sender && { ...sender, backlog, remainingWindow: senderLimit - sender.position },
+      receiver: receiver && { ...receiver, highWaterMark },
+      subscribers: subscribers.sort((a, b) => a.registrationId - b.registrationId),
+    };
+  });
 }
 
-function computeStreamBacklog(
-  { sessionId, streamId, channel, counters }: StreamGroup,
-  publishers: readonly BoundedPosition[],
-): StreamBacklog {
-  const publisher = findPublisher(counters);
-  const sender = findBoundedPosition(counters, COUNTER_TYPE_IDS.SENDER_POSITION, COUNTER_TYPE_IDS.SENDER_LIMIT);
-  const receiver = findBoundedPosition(counters, COUNTER_TYPE_IDS.RECEIVER_POSITION, COUNTER_TYPE_IDS.RECEIVER_HWM);
-  return {
-    sessionId,
-    streamId,
-    channel,
-    publisher: publisher && {
-      registrationId: publisher.registrationId,
-      position: publisher.position,
-      remainingWindow: publisher.bound - publisher.position,
-    },
-    sender: sender && {
-      registrationId: sender.registrationId,
-      position: sender.position,
-      backlog: (publisher?.position ?? 0n) - sender.position,
-      remainingWindow: sender.bound - sender.position,
-    },
-    receiver: receiver && {
-      registrationId: receiver.registrationId,
-      position: receiver.position,
-      highWaterMark: receiver.bound,
-    },
-    subscribers: counters
-      .filter(({ typeId }) => typeId === COUNTER_TYPE_IDS.SUBSCRIBER_POSITION)
-      .map((counter) => computeSubscriberBacklog(counter, receiver, publishers))
-      .sort((a, b) => a.registrationId - b.registrationId),
-  };
-}
-
-/**
- * Calculates the backlog of a subscriber. The subscriber's counter holds the registration id of the image or
- * publication that the subscriber reads. The publication is looked up by that id rather than by channel, because the
- * two URIs can differ.
- */
-function computeSubscriberBacklog(
-  { stream, value, referenceId }: StreamCounter,
-  receiver: BoundedPosition | undefined,
-  publishers: readonly BoundedPosition[],
-): SubscriberBacklog {
-  const publication =
-    receiver === undefined
-      ? publishers.find(({ registrationId }) => registrationId === Number(referenceId))
-      : undefined;
-  const sourcePosition = receiver?.bound ?? publication?.position;
-  return {
-    registrationId: stream.registrationId,
-    position: value,
-    publicationId: publication?.registrationId,
-    backlog: sourcePosition === undefined ? undefined : sourcePosition - value,
-  };
-}
-
-function findPublisher(counters: readonly StreamCounter[]): BoundedPosition | undefined {
-  return findBoundedPosition(counters, COUNTER_TYPE_IDS.PUBLISHER_POSITION, COUNTER_TYPE_IDS.PUBLISHER_LIMIT);
-}
-
-interface BoundedPosition {
-  readonly registrationId: number;
-  readonly position: bigint;
-  /** The upper bound of the position: the limit of a publisher or sender, or the high-water mark of a receiver. */
-  readonly bound: bigint;
-}
-
-/**
- * Finds a position counter, and the counter of its limit or high-water mark. A missing counter counts as 0. If there
- * are several counters of a type, the last one is used.
- */
-function findBoundedPosition(
-  counters: readonly StreamCounter[],
-  positionType: number,
-  boundType: number,
-): BoundedPosition | undefined {
-  const position = counters.findLast(({ typeId }) => typeId === positionType);
-  const bound = counters.findLast(({ typeId }) => typeId === boundType);
-  const registrationId = (position ?? bound)?.stream.registrationId;
-  return registrationId === undefined
-    ? undefined
-    : { registrationId, position: position?.value ?? 0n, bound: bound?.value ?? 0n };
+/** Finds a stage and its upper bound. A missing counter counts as 0. Of several counters of a type, the last is used. */
+function findStage(counters: readonly CopiedCounter[], name: keyof typeof STAGES): [Stage | undefined, bigint] {
+  const [position, bound] = STAGES[name].map((type) => counters.findLast(({ typeId }) => typeId === type.typeId));
+  const owner = position ?? bound;
+  const stage = owner && { registrationId: owner.streamOwnerId, position: position?.exactValue ?? 0n };
+  return [stage, bound?.exactValue ?? 0n];
 }

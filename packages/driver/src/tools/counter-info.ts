@@ -13,7 +13,7 @@ import {
   SYSTEM_COUNTER_TYPE_ID,
   SYSTEM_COUNTERS,
 } from '@aeron/codecs/internal';
-import type { CopiedCounter } from '../observe/counter-table.ts';
+import type { CopiedCounter, CounterType } from '../observe/counter-table.ts';
 
 const KEY_LAYOUT_BY_TYPE_ID = new Map<number, string>(
   Object.values(DRIVER_COUNTERS).map(({ typeId, key }) => [typeId, key]),
@@ -58,46 +58,23 @@ export function isErroredChannel({ typeId, value }: CopiedCounter): boolean {
   return CHANNEL_STATUS_TYPE_IDS.has(typeId) && value === ChannelEndpointStatus.ERRORED;
 }
 
-/** A counter of a stream, with the fields of its key. */
-export interface StreamCounter extends Pick<CopiedCounter, 'typeId' | 'label' | 'referenceId'> {
-  readonly value: bigint;
-  readonly stream: StreamIdentity;
+/** The counters that have the same session, stream and channel in their keys. A key may truncate the channel. */
+export interface StreamGroup extends Omit<StreamIdentity, 'registrationId'> {
+  readonly counters: readonly CopiedCounter[];
 }
 
-/** One stream and all of its counters, in the order of their ids. */
-export interface StreamGroup {
-  readonly sessionId: number;
-  readonly streamId: number;
-  /** The channel as stored in the counter's key, where it may be truncated. */
-  readonly channel: string;
-  readonly counters: readonly StreamCounter[];
-}
-
-/**
- * Groups the counters that have one of these type ids by stream. The groups are sorted by session, stream and channel.
- * Counters with a malformed key are skipped.
- */
-export function groupByStream(counters: readonly CopiedCounter[], typeIds: ReadonlySet<number>): StreamGroup[] {
-  const groups = new Map<string, StreamGroup & { counters: StreamCounter[] }>();
-  for (const { typeId, key, label, exactValue, referenceId } of counters) {
-    const stream = typeIds.has(typeId) ? readStreamCounterKey(key) : undefined;
+/** Groups the counters of these types, sorted by session, stream and channel. Skips those with a malformed key. */
+export function groupByStream(counters: readonly CopiedCounter[], types: readonly CounterType[]): StreamGroup[] {
+  const groups = new Map<string, StreamGroup & { counters: CopiedCounter[] }>();
+  for (const counter of counters.filter(({ typeId }) => types.some((type) => type.typeId === typeId))) {
+    const stream = readStreamCounterKey(counter.key);
     if (stream !== undefined) {
       const { sessionId, streamId, channel } = stream;
-      const name = `${sessionId} ${streamId} ${channel}`;
-      const group = groups.getOrInsertComputed(name, () => ({ sessionId, streamId, channel, counters: [] }));
-      group.counters.push({ typeId, label, referenceId, value: exactValue, stream });
+      const empty = { sessionId, streamId, channel, counters: [] };
+      groups.getOrInsert(`${sessionId} ${streamId} ${channel}`, empty).counters.push(counter);
     }
   }
-  return [...groups.values()].sort(compareStreams);
-}
-
-function compareStreams(a: StreamGroup, b: StreamGroup): number {
-  return a.sessionId - b.sessionId || a.streamId - b.streamId || compareText(a.channel, b.channel);
-}
-
-function compareText(a: string, b: string): number {
-  if (a === b) {
-    return 0;
-  }
-  return a < b ? -1 : 1;
+  return [...groups.values()].sort(
+    (a, b) => a.sessionId - b.sessionId || a.streamId - b.streamId || (a.channel < b.channel ? -1 : 1),
+  );
 }

@@ -55,8 +55,8 @@ describe('a snapshot of a driver', () => {
     const id = driver.addStream(DRIVER_COUNTERS.RECEIVER_HWM, STREAM, 1);
     driver.counters.getCounterKey(id).putInt32(16, -1);
     const { counters } = await harness.run(takeSnapshot(harness.context()));
-    const typeIds = new Set([DRIVER_COUNTERS.RECEIVER_HWM.typeId, DRIVER_COUNTERS.PUBLISHER_LIMIT.typeId]);
-    expect(groupByStream(counters, typeIds)).toMatchObject([{ sessionId: -7, counters: [{ typeId: 1 }] }]);
+    const types = [DRIVER_COUNTERS.RECEIVER_HWM, DRIVER_COUNTERS.PUBLISHER_LIMIT];
+    expect(groupByStream(counters, types)).toMatchObject([{ sessionId: -7, counters: [{ typeId: 1 }] }]);
   });
 
   it('shows whether the driver is running, by the age of its heartbeat', async () => {
@@ -83,7 +83,7 @@ describe('streams', () => {
       driver.addStream(row, { registrationId: 1, sessionId, streamId, channel }, 0);
     }
     const { counters } = await harness.run(takeSnapshot(harness.context()));
-    const groups = groupByStream(counters, new Set([row.typeId]));
+    const groups = groupByStream(counters, [row]);
     expect(groups.map(({ sessionId, streamId, channel }) => `${sessionId} ${streamId} ${channel}`)).toEqual([
       '-3 9 aeron:ipc',
       '3 -1 aeron:ipc?alias=a',

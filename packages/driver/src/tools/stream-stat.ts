@@ -28,48 +28,38 @@ function streamLine({ sessionId, streamId, channel, positions }: StreamPositions
 
 // Groups the position counters by stream. Pure. @source aeron-samples/StreamStat
 
-export interface PositionCounter {
-  /** Start of the counter's label, such as `pub-lmt`. */
-  readonly name: string;
-  readonly registrationId: number;
-  readonly value: bigint;
-}
-
 export interface StreamPositions {
   readonly sessionId: number;
   readonly streamId: number;
   /** The channel URI. Counter keys and labels may truncate it, so this is the longest version found in any of them. */
   readonly channel: string;
-  readonly positions: readonly PositionCounter[];
+  /** Each name is the start of the counter's label, such as `pub-lmt`. */
+  readonly positions: readonly { readonly name: string; readonly registrationId: number; readonly value: bigint }[];
 }
 
-const STREAM_TYPE_IDS: ReadonlySet<number> = new Set([
-  DRIVER_COUNTERS.PUBLISHER_LIMIT.typeId,
-  DRIVER_COUNTERS.SENDER_POSITION.typeId,
-  DRIVER_COUNTERS.RECEIVER_HWM.typeId,
-  DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId,
-  DRIVER_COUNTERS.RECEIVER_POSITION.typeId,
-  DRIVER_COUNTERS.SENDER_LIMIT.typeId,
-  DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT.typeId,
-  DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS.typeId,
-  DRIVER_COUNTERS.SENDER_NAKS_RECEIVED.typeId,
-  DRIVER_COUNTERS.RECEIVER_NAKS_SENT.typeId,
-]);
+const STREAM_TYPES = [
+  DRIVER_COUNTERS.PUBLISHER_LIMIT,
+  DRIVER_COUNTERS.SENDER_POSITION,
+  DRIVER_COUNTERS.RECEIVER_HWM,
+  DRIVER_COUNTERS.SUBSCRIBER_POSITION,
+  DRIVER_COUNTERS.RECEIVER_POSITION,
+  DRIVER_COUNTERS.SENDER_LIMIT,
+  DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT,
+  DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS,
+  DRIVER_COUNTERS.SENDER_NAKS_RECEIVED,
+  DRIVER_COUNTERS.RECEIVER_NAKS_SENT,
+];
 
 /** Returns the position counters of each stream, sorted by session, stream and channel. */
 function streamPositions(counters: readonly CopiedCounter[]): StreamPositions[] {
-  return groupByStream(counters, STREAM_TYPE_IDS).map(({ sessionId, streamId, channel, counters: rows }) => ({
+  return groupByStream(counters, STREAM_TYPES).map(({ sessionId, streamId, channel, counters: rows }) => ({
     sessionId,
     streamId,
-    channel: rows.map(({ label }) => channelFromLabel(label)).reduce(longerString, channel),
+    channel: rows.map(({ label }) => channelFromLabel(label)).reduce((a, b) => (b.length > a.length ? b : a), channel),
     positions: rows.map((row) => ({
       name: row.label.split(':')[0] ?? '',
-      registrationId: row.stream.registrationId,
-      value: row.value,
+      registrationId: row.streamOwnerId,
+      value: row.exactValue,
     })),
   }));
-}
-
-function longerString(a: string, b: string): string {
-  return b.length > a.length ? b : a;
 }

@@ -114,7 +114,7 @@ export const aeronStatSettings = settingsTable({
   }),
   explain: boolean({
     default: false,
-    doc: 'Watch the whole driver for 3 s, and explain any problems. Exits with 1 if one is critical.',
+    doc: 'Watch the machine or the given directory for 3 s, and explain any problems. Exits with 1 if one is critical.',
   }),
 });
 

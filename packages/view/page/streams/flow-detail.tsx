@@ -16,7 +16,14 @@ export function FlowDetail({ model, flow, onClose }: { model: ViewModel; flow: F
     const opener = document.activeElement as HTMLElement | null;
     close.current?.focus();
     close.current?.closest('section')?.scrollIntoView({ block: 'nearest' });
-    return () => opener?.focus({ preventScroll: true });
+    // An open dialog takes the key itself.
+    const onKey = ({ key }: KeyboardEvent) =>
+      key === 'Escape' && !document.querySelector('dialog[open]') && close.current?.click();
+    addEventListener('keydown', onKey);
+    return () => {
+      removeEventListener('keydown', onKey);
+      opener?.focus();
+    };
   }, []);
   const maxPosition = source.position.value;
   const minPosition = maxPosition - backlogOf(flow);

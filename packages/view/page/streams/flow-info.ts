@@ -22,6 +22,8 @@ const STATE_LABELS: Readonly<Record<string, string>> = {
   PATH_CONGESTED: 'back-pressured',
   RECEIVER_WINDOW_FULL: 'window full',
   SUBSCRIBER_STALLED: 'unread',
+  SUBJECT_SUBSCRIBER_BEHIND: 'behind',
+  SUBJECT_MESSAGES_DROPPED: 'dropping',
   NOT_CONNECTED: 'no subscriber',
   STREAM_NOT_RECORDED: 'not recorded',
   GAP_OPEN: 'stuck at a gap',

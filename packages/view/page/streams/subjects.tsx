@@ -4,26 +4,16 @@ import { describeClient, formatBytes } from '@aeron/driver/internal-findings';
 import { formatChannel, formatNumber, Table } from '../parts.tsx';
 import type { ViewModel } from '../view-model.ts';
 
-const MAX_NAMED_SUBSCRIBERS = 3;
-
-export function Subjects({ model: { drivers, flows } }: { model: ViewModel }) {
+export function Subjects({ model: { drivers, severityOf } }: { model: ViewModel }) {
   const publishers = drivers
     .filter(({ status }) => status === 'running')
     .flatMap((driver) => driver.subjectPublishers.map((publisher) => ({ ...publisher, driver })));
   if (publishers.length === 0) {
     return null;
   }
-  // Each subscriber has its own stream from the publisher. Its process is known if its driver is observed.
-  const namesOf = ({ driver, client, streamId }: (typeof publishers)[number]): string => {
-    const names = flows
-      .filter(
-        (flow) =>
-          flow.driver === driver && flow.source.streamId === streamId && flow.publication?.client.id === client.id,
-      )
-      .flatMap(({ readers }) => readers.map(({ subscriber }) => describeClient(subscriber.client)));
-    const distinct = [...new Set(names)];
-    return distinct.slice(0, MAX_NAMED_SUBSCRIBERS).join(', ') + (distinct.length > MAX_NAMED_SUBSCRIBERS ? ', …' : '');
-  };
+  const readers = publishers
+    .flatMap(({ driver, streamId, readers }) => readers.map((reader) => ({ ...reader, driver, streamId })))
+    .sort((a, b) => b.droppedMessages.recent - a.droppedMessages.recent || b.behindMs - a.behindMs);
   return (
     <div class="card">
       <Table
@@ -39,16 +29,27 @@ export function Subjects({ model: { drivers, flows } }: { model: ViewModel }) {
               </small>
             </>
           ),
-          Subscribers: (publisher) => (
-            <>
-              {formatNumber(publisher.subscribers)}
-              <small class="advice">{namesOf(publisher)}</small>
-            </>
-          ),
+          Subscribers: ({ subscribers }) => formatNumber(subscribers),
           Subscriptions: ({ subscriptions }) => formatNumber(subscriptions),
           Queued: ({ queuedBytes }) => formatBytes(queuedBytes),
           'Kept values': ({ keptSubjects }) => formatNumber(keptSubjects),
           Skipped: ({ skippedMessages }) => formatNumber(skippedMessages.value),
+          Dropped: ({ droppedMessages }) => formatNumber(droppedMessages.value),
+        }}
+      />
+      <Table
+        title="Subscribers of subjects"
+        rows={readers}
+        columns={{
+          Subscriber: ({ name }) => name,
+          Stream: ({ streamId }) => streamId,
+          State: ({ name, driver, streamId }) => {
+            const tone = severityOf(
+              (it) => it.subscriber === name && it.driverId === driver.id && it.streamId === streamId,
+            );
+            return tone ? <span class={`badge ${tone}`}>behind</span> : '–';
+          },
+          Backlog: ({ queuedBytes }) => formatBytes(queuedBytes),
           Dropped: ({ droppedMessages }) => formatNumber(droppedMessages.value),
         }}
       />

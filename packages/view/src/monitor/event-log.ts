@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Turns the differences between samples into events: stops, restarts, elections and gaps. Pure. */
 import {
+  channelParameter,
   clusterText,
   type DriverState,
   describeDriver,
+  describeGaps,
   describeMember,
-  formatBytes,
+  describeStreams,
   groupIntoClusters,
+  type RecordingState,
 } from '@aeron/driver/internal-findings';
 import { HOUR_MS, type RecentEvent } from '../snapshot/snapshot.ts';
 
 const EVENTS_MAX = 200;
+const MAX_NAMES = 5;
+/** The recordings that resume within this time of the first have the same outage. */
+const RESUME_WINDOW_MS = 30_000;
 
 /** The state of something. It is an event if it differs from the last state of that thing. */
 interface Observation {
@@ -22,10 +28,13 @@ interface Observation {
   readonly sinceMs?: number;
   /** Whether the state is an event even if it is the first that was seen. */
   readonly isAlwaysEvent?: boolean;
+  /** Whether its event completes the event of that earlier state, and so replaces it. */
+  readonly follows?: (state: string) => boolean;
+  readonly names?: readonly string[];
 }
 
 export class EventLog {
-  readonly #states = new Map<string, { readonly state: string; readonly seenMs: number }>();
+  readonly #states = new Map<string, { state: string; seenMs: number; event: RecentEvent | undefined }>();
   #events: readonly RecentEvent[] = [];
 
   /** The events of the last hour, the latest first. */
@@ -34,21 +43,26 @@ export class EventLog {
   }
 
   add(timeMs: number, drivers: readonly DriverState[]): void {
-    const added: RecentEvent[] = [];
-    for (const { key, state, driver, text, sinceMs = timeMs, isAlwaysEvent } of observe(drivers, timeMs)) {
+    const events = new Set(this.#events.toReversed());
+    for (const { key, state, driver, text, sinceMs = timeMs, names = [], ...kind } of observe(drivers, timeMs)) {
       const last = this.#states.get(key);
-      if (last === undefined ? isAlwaysEvent : last.state !== state) {
+      let event = last?.event;
+      if (last === undefined ? kind.isAlwaysEvent : last.state !== state) {
+        const isSequel = kind.follows?.(last?.state ?? '');
+        const beginMs = isSequel && event && events.delete(event) ? event.timeMs : sinceMs;
         // The clock of another machine may be ahead.
-        added.unshift({ timeMs: Math.min(sinceMs, timeMs), text, place: describeDriver(driver) });
+        event = { timeMs: Math.min(beginMs, timeMs), text, names, place: describeDriver(driver) };
+        events.add(event);
       }
-      this.#states.set(key, { state, seenMs: timeMs });
+      this.#states.set(key, { state, seenMs: timeMs, event });
     }
     for (const [key, { seenMs }] of this.#states) {
       if (timeMs - seenMs > HOUR_MS) {
         this.#states.delete(key);
       }
     }
-    this.#events = [...added, ...this.#events]
+    this.#events = [...events]
+      .reverse()
       .filter((event) => timeMs - event.timeMs <= HOUR_MS)
       .sort((a, b) => b.timeMs - a.timeMs)
       .slice(0, EVENTS_MAX);
@@ -88,21 +102,33 @@ function* observeDriver(driver: DriverState): Generator<Observation> {
 }
 
 function* observeArchives(driver: DriverState, timeMs: number): Generator<Observation> {
-  for (const { id, directory, isHung, recordings, stop } of driver.archives) {
+  for (const { id, directory, isHung, recordings, startMs, stop } of driver.archives) {
     // An archive gets a new id when it restarts. The counters of its predecessor then have no directory.
     const key = `archive ${driver.machine} ${directory ?? `${driver.directory} ${id}`}`;
     const isRunning = driver.status === 'running' && !isHung && stop === null;
     const problem = stop === 'shut down' ? 'was shut down' : 'exited or hung';
-    const text = `Archive ${id} ${isRunning ? 'is running again' : problem}.`;
+    const text = `Archive ${id} ${isRunning ? 'had an outage, and is running again' : problem}.`;
     // The event of a member's driver also stands for its archive.
     if (directory !== null && driver.members.length === 0) {
-      yield { key, state: isRunning ? `running ${id}` : problem, driver, text };
+      const state = isRunning ? `${id} ${startMs}` : 'down';
+      yield { key, state, driver, text, follows: (last) => last === 'down' };
     }
-    for (const { id: recordingId, skippedBytes, startMs, streamId } of recordings) {
-      if (skippedBytes > 0 && startMs !== null && timeMs - startMs <= HOUR_MS) {
-        const text = `Stream ${streamId} has a gap of ${formatBytes(skippedBytes)} before recording ${recordingId}.`;
-        yield { key: `${key} ${recordingId}`, state: '', driver, text, sinceMs: startMs, isAlwaysEvent: true };
-      }
+    for (const [sinceMs, resumed] of gapsByOutage(recordings)) {
+      const text = `Archive ${id} has a gap of ${describeGaps(resumed)} in its recordings of ${describeStreams(resumed)}.`;
+      const all = [...new Set(resumed.flatMap(({ channel }) => channelParameter(channel, 'alias') ?? []))].sort();
+      const names = all.length > MAX_NAMES ? [...all.slice(0, MAX_NAMES), '…'] : all;
+      const gaps = { key: `${key} ${sinceMs}`, state: `${resumed.length}`, driver, text, sinceMs, names };
+      yield { ...gaps, isAlwaysEvent: timeMs - sinceMs <= HOUR_MS, follows: () => true };
     }
   }
+}
+
+/** The recordings that follow a gap, by the time at which the first of them started. */
+function gapsByOutage(recordings: readonly RecordingState[]): Map<number, RecordingState[]> {
+  let firstMs = 0;
+  const resumed = recordings.filter(({ skippedBytes }) => skippedBytes > 0).sort((a, b) => a.id - b.id);
+  return Map.groupBy(resumed, ({ startMs }) => {
+    firstMs = startMs !== null && startMs - firstMs > RESUME_WINDOW_MS ? startMs : firstMs;
+    return firstMs;
+  });
 }

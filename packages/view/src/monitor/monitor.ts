@@ -3,7 +3,7 @@
  * Samples the state of the drivers, and stores the samples as time series. HTTP requests trigger the sampling. While
  * there are no requests, a slow timer triggers it.
  */
-import { NS_PER_MS, type Platform, Queue } from '@aeron/core/internal';
+import { NS_PER_MS, type Platform } from '@aeron/core/internal';
 import { type DriverState, groupIntoClusters } from '@aeron/driver/internal-findings';
 import type { MachineObserver } from '@aeron/driver/internal-observe';
 import { flowKeyOfSeries, measure } from '../snapshot/series.ts';
@@ -157,24 +157,15 @@ export class Monitor {
 // Stores one hour of values in bounded memory: every sample of the last few minutes, and averages of older samples.
 
 const AVERAGING_WINDOW_MS = 15_000;
-/** The maximum number of series that are kept. Each takes about 2.5 KiB. */
+/** The maximum number of series that are kept. Each takes about 5 KiB. */
 const SERIES_MAX = 12_000;
 
-interface SampleRow {
-  readonly timeMs: number;
-  /** The value of each series, indexed by its column. NaN where a series has no value. */
-  readonly values: Float32Array;
-}
-
 export class TimeSeries {
-  /**
-   * Maps each series to its column in the sample rows. Columns are reused, so values before `sinceMs` belong to an
-   * earlier series.
-   */
-  readonly #series = new Map<string, { readonly column: number; readonly sinceMs: number; lastMs: number }>();
-  readonly #freeColumns: number[] = [];
-  readonly #samples = new Queue<SampleRow>();
-  #averages: SampleRow[] = [];
+  /** The times of the averages, followed by those of the samples. */
+  readonly #timesMs: number[] = [];
+  #averageCount = 0;
+  /** Each series has an entry for each time, which is NaN where it has no value. */
+  readonly #series = new Map<string, { readonly values: number[]; lastMs: number }>();
 
   /**
    * Adds one sample.
@@ -186,33 +177,22 @@ export class TimeSeries {
     this.#evictStaleSeries(timeMs, values);
     for (const name of values.keys()) {
       if (!this.#series.has(name) && this.#series.size < SERIES_MAX) {
-        this.#series.set(name, {
-          column: this.#freeColumns.pop() ?? this.#series.size,
-          sinceMs: timeMs,
-          lastMs: timeMs,
-        });
+        this.#series.set(name, { values: this.#timesMs.map(() => Number.NaN), lastMs: timeMs });
       }
     }
-    const row = new Float32Array(this.#series.size + this.#freeColumns.length).fill(Number.NaN);
-    for (const [name, { column }] of this.#series) {
-      row[column] = values.get(name) ?? Number.NaN;
+    this.#timesMs.push(timeMs);
+    for (const [name, series] of this.#series) {
+      series.values.push(values.get(name) ?? Number.NaN);
     }
-    this.#samples.push({ timeMs, values: row });
     this.#downsample(timeMs);
   }
 
   plots(isWanted: (name: string) => boolean): Plots {
-    const rows = [...this.#averages, ...this.#samples];
-    const series = [...this.#series]
-      .filter(([name]) => isWanted(name))
-      .map(([name, { column, sinceMs }]) => ({
-        name,
-        values: rows.map(({ timeMs, values }) => {
-          const value = values[column] ?? Number.NaN;
-          return timeMs >= sinceMs && Number.isFinite(value) ? Math.round(value * 10) / 10 : null;
-        }),
-      }));
-    return { timesMs: rows.map(({ timeMs }) => timeMs), series };
+    const round = (value: number): number | null => (Number.isFinite(value) ? Math.round(value * 10) / 10 : null);
+    const series = [...this.#series].flatMap(([name, { values }]) =>
+      isWanted(name) ? { name, values: values.map(round) } : [],
+    );
+    return { timesMs: [...this.#timesMs], series };
   }
 
   /**
@@ -226,24 +206,26 @@ export class TimeSeries {
         series.lastMs = timeMs;
       } else if (isFull || timeMs - series.lastMs > FIVE_MINUTES_MS) {
         this.#series.delete(name);
-        this.#freeColumns.push(series.column);
       }
     }
   }
 
   #downsample(nowMs: number): void {
-    for (let first = this.#samples.at(0); first !== undefined; first = this.#samples.at(0)) {
-      const endMs = first.timeMs + AVERAGING_WINDOW_MS;
-      if (endMs > nowMs - FIVE_MINUTES_MS) {
-        break;
+    const timesMs = this.#timesMs;
+    const windowEndMs = (): number => (timesMs[this.#averageCount] ?? nowMs) + AVERAGING_WINDOW_MS;
+    while (windowEndMs() <= nowMs - FIVE_MINUTES_MS) {
+      const count = timesMs.findIndex((timeMs) => timeMs >= windowEndMs()) - this.#averageCount;
+      const start = this.#averageCount++;
+      timesMs.splice(start + 1, count - 1);
+      for (const { values } of this.#series.values()) {
+        values.splice(start, count, values.slice(start, start + count).reduce((sum, value) => sum + value) / count);
       }
-      const rows = this.#samples.take(this.#samples.countWhile(({ timeMs }) => timeMs < endMs));
-      const values = first.values.map(
-        (_, column) => rows.reduce((sum, row) => sum + (row.values[column] ?? 0), 0) / rows.length,
-      );
-      this.#averages.push({ timeMs: first.timeMs, values });
     }
-    this.#averages = this.#averages.filter(({ timeMs }) => nowMs - timeMs <= HOUR_MS);
+    const expiredCount = timesMs.findIndex((timeMs) => nowMs - timeMs <= HOUR_MS);
+    this.#averageCount -= expiredCount;
+    for (const { values } of [{ values: timesMs }, ...this.#series.values()]) {
+      values.splice(0, expiredCount);
+    }
   }
 }
 

@@ -42,10 +42,17 @@ it('replaces the places of events, and the names of subject publishers and stran
         [],
       ]),
     ),
+    errors: [{ codes: ['TIMEOUT'], text: 'secret' }],
+    members: [{ directory: '/secret', problems: [], sessions: [], topics: [], consumers: [] }],
     strandedClients: [client],
     paths: [{ host: 'secret' }],
-    subjectPublishers: [{ client, channel: 'aeron:udp?endpoint=secret:1' }],
+    subjectPublishers: [{ client, channel: 'aeron:udp?endpoint=secret:1', readers: [{ name: 'secret' }] }],
   };
-  const snapshot = { drivers: [driver], unreachable: [], events: [{ place: 'secret:/d' }], plots: { series: [] } };
+  const snapshot = {
+    drivers: [driver],
+    unreachable: [],
+    events: [{ place: 'secret:/d', names: ['secret'] }],
+    plots: { series: [] },
+  };
   expect(JSON.stringify(removeAddresses(snapshot as unknown as Snapshot))).not.toContain('secret');
 });

@@ -4,7 +4,13 @@
  * and no pattern finds every host name. Equal strings get equal pseudonyms, so a reader can still see which entries
  * belong together.
  */
-import { type ClientState, type DriverState, type StreamState, serverNameOf } from '@aeron/driver/internal-findings';
+import {
+  type ClientState,
+  type DriverState,
+  problemCodeOf,
+  type StreamState,
+  serverNameOf,
+} from '@aeron/driver/internal-findings';
 import type { Snapshot } from './snapshot.ts';
 
 const REMOVED = '(removed)';
@@ -28,7 +34,7 @@ export function removeAddresses(snapshot: Snapshot): Snapshot {
       ...snapshot.plots,
       series: snapshot.plots.series.map((each) => ({ ...each, name: redactSeriesName(each.name, pseudonymise) })),
     },
-    events: snapshot.events.map((event) => ({ ...event, place: pseudonymise('directory', event.place) })),
+    events: snapshot.events.map((event) => ({ ...event, names: [], place: pseudonymise('directory', event.place) })),
     unreachable: snapshot.unreachable.map(({ machine }) => ({
       machine: pseudonymise('machine', machine),
       problem: REMOVED,
@@ -69,12 +75,13 @@ function redactDriver(driver: DriverState, pseudonymise: Pseudonymise): DriverSt
       ...each,
       channel: redactChannel(each.channel, pseudonymise),
       client: redactClient(each.client),
+      readers: each.readers.map((reader) => ({ ...reader, name: pseudonymise('program', reader.name) })),
     })),
     paths: driver.paths.map((each) => ({ ...each, host: pseudonymise('address', each.host) })),
     timedOutClients: driver.timedOutClients.map(redactClient),
     publications: driver.publications.map((each) => ({ ...redactStream(each), client: redactClient(each.client) })),
     images: driver.images.map(redactStream),
-    errors: driver.errors.map((error) => ({ ...error, text: `${errorClassOf(error.text)} ${REMOVED}` })),
+    errors: driver.errors.map((error) => ({ ...error, text: `${error.codes[0] ?? 'Error'} ${REMOVED}` })),
     archives: driver.archives.map((archive) => ({
       ...archive,
       directory: archive.directory && pseudonymise('directory', archive.directory),
@@ -83,7 +90,8 @@ function redactDriver(driver: DriverState, pseudonymise: Pseudonymise): DriverSt
     archiveProblems: driver.archiveProblems.map(() => REMOVED),
     members: driver.members.map((member) => ({
       ...member,
-      problems: member.problems.map((text) => `${REMOVED}${/ \[[A-Z_]+\]$/.exec(text)?.[0] ?? ''}`),
+      directory: member.directory && pseudonymise('directory', member.directory),
+      problems: member.problems.map(problemCodeOf).map((code) => (code ? `${REMOVED} [${code}]` : REMOVED)),
       sessions: member.sessions.map((session) => ({ ...session, description: REMOVED })),
       topics: member.topics.map((each) => ({ ...each, name: pseudonymise('name', each.name) })),
       consumers: member.consumers.map((each) => ({
@@ -108,8 +116,4 @@ function redactChannel(channel: string, pseudonymise: Pseudonymise): string {
     return SAFE_PARAMETER.test(parameter) ? parameter : [];
   });
   return `aeron:${media.endsWith('ipc') ? 'ipc' : 'udp'}${safeParameters.length > 0 ? '?' : ''}${safeParameters.join('|')}`;
-}
-
-function errorClassOf(text: string): string {
-  return /^(?:[a-z]+\.)*([A-Za-z]*(?:Error|Exception|Event)(?: \[[A-Z_]+\])?)/.exec(text)?.[1] ?? 'Error';
 }

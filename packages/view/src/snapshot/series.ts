@@ -26,9 +26,9 @@ export function measure(drivers: readonly DriverState[]): Map<string, number> {
     }
     add(`driver ${id}`, 'mapped', counters['BYTES_CURRENTLY_MAPPED']?.value);
     for (const archive of archives) {
-      values.set(`archive ${id}/${archive.id} written`, archive.written.rate);
-      values.set(`archive ${id}/${archive.id} read`, archive.read.rate);
-      values.set(`archive ${id}/${archive.id} free`, archive.freeBytes ?? Number.NaN);
+      values.set(`archive ${id}/${archive.firstId} written`, archive.written.rate);
+      values.set(`archive ${id}/${archive.firstId} read`, archive.read.rate);
+      values.set(`archive ${id}/${archive.firstId} free`, archive.freeBytes ?? Number.NaN);
     }
     for (const { clusterId, commit } of members) {
       values.set(`member ${id}/${clusterId} commit`, commit.rate);

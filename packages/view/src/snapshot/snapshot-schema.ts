@@ -4,7 +4,7 @@
  * is optional only if a snapshot that a release saved lacks it.
  */
 import { withCurrentKeys } from '@aeron/base/internal-earlier-names';
-import type { DriverState } from '@aeron/driver/internal-findings';
+import { type DriverState, factsOf } from '@aeron/driver/internal-findings';
 import * as v from 'valibot';
 import { PHASES, SNAPSHOT_FORMAT, type Snapshot } from './snapshot.ts';
 
@@ -63,6 +63,10 @@ const subjectPublisher = v.object({
   keptSubjects: number,
   skippedMessages: count,
   droppedMessages: count,
+  readers: v.optional(
+    list(v.object({ name: text, queuedBytes: number, behindMs: number, droppedMessages: count })),
+    [],
+  ),
 });
 const recording = v.object({
   id: number,
@@ -73,9 +77,12 @@ const recording = v.object({
   startMs: v.optional(nullableNumber, null),
   stopMs: v.optional(nullableNumber, null),
   skippedBytes: v.optional(number, 0),
+  isInterrupted: v.optional(v.nullable(v.boolean()), null),
 });
 const archive = v.object({
   id,
+  firstId: v.optional(text, ''),
+  startMs: v.optional(number, 0),
   directory: v.nullable(text),
   freeBytes: nullableNumber,
   recordedBytes: nullableNumber,
@@ -117,6 +124,7 @@ const member = v.object({
   clusterId: number,
   incarnationId: v.nullable(id),
   memberId: nullableNumber,
+  directory: v.optional(text),
   role: id,
   moduleState: id,
   electionState: id,
@@ -134,6 +142,12 @@ const member = v.object({
   consumers: list(consumer),
   topics: list(v.object({ name: text, published: reading, bytes: number })),
 });
+const errorFacts = { codes: list(text), isFatal: v.boolean(), fields: v.record(text, number) };
+const error = v.pipe(
+  v.looseObject({ text }),
+  v.transform((saved) => ({ ...factsOf(saved.text), ...saved })),
+  v.object({ ...errorFacts, source: text, count: number, ageMs: number, text, advice: text }),
+);
 const driver = v.object({
   id,
   machine: text,
@@ -159,7 +173,7 @@ const driver = v.object({
     [],
   ),
   agents: list(v.object({ name: text, maxCycleNs: number, slowCycles: count }), 128),
-  errors: list(v.object({ source: text, count: number, ageMs: number, text, advice: text })),
+  errors: list(error),
   archives: list(archive, 32),
   archiveProblems: v.optional(list(text), []),
   members: list(member, 32),
@@ -186,7 +200,7 @@ const snapshot = v.object({
     }),
     5000,
   ),
-  events: v.optional(list(v.object({ timeMs, text, place: text })), []),
+  events: v.optional(list(v.object({ timeMs, text, place: text, names: v.optional(list(text), []) })), []),
 });
 
 /** Parses and validates a saved snapshot. @throws Error that names the first invalid field. */

@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Everything that the page shows. The server sends this data, and a snapshot file stores the same data. */
-import {
-  type Cluster,
-  type DriverState,
-  isUp,
-  type MemberState,
-  unreachableFollowers,
-} from '@aeron/driver/internal-findings';
+import { type DriverState, isUp, type MemberState } from '@aeron/driver/internal-findings';
 
 export const SNAPSHOT_FORMAT = 'aeron-view/1';
 
@@ -38,6 +32,8 @@ export interface RecentEvent {
   readonly timeMs: number;
   /** It contains only ids and quantities, so a public bug report can keep it. */
   readonly text: string;
+  /** The names of the recordings that it concerns. */
+  readonly names: readonly string[];
   /** The machine and directory of the driver. */
   readonly place: string;
 }
@@ -78,25 +74,4 @@ export function phaseOf(driver: DriverState, member: MemberState): Phase {
     return 'election';
   }
   return member.role === 'LEADER' ? 'leader' : 'follower';
-}
-
-/**
- * Returns the ids of the members that are down, even if no monitored machine has their files.
- *
- * If the leader is monitored, these are its unreachable followers. Otherwise they are the members that appear in the
- * timeline. In both cases, members that are running now are excluded.
- *
- * @param cluster undefined if all its members are gone.
- * @param spans the timeline of that cluster.
- */
-export function downMemberIds(cluster: Cluster | undefined, spans: readonly TimelineSpan[]): number[] {
-  const leader = cluster?.referenceMember?.member;
-  const runningIds = (cluster?.nodes ?? [])
-    .filter(({ driver, member }) => phaseOf(driver, member) !== 'down')
-    .map(({ member }) => member.memberId);
-  const isLeaderMonitored = leader !== undefined && leader.followers.length > 0;
-  const possiblyDownIds = isLeaderMonitored
-    ? unreachableFollowers(leader).map(({ memberId }) => memberId)
-    : spans.flatMap(({ memberId }) => memberId ?? []);
-  return [...new Set(possiblyDownIds)].filter((id) => !runningIds.includes(id)).sort((a, b) => a - b);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lists the recordings of a feed. Our archive has an index for that, and also lists what it has deleted. */
-import { DELETED_SUFFIX, FEED_QUERY_PREFIX, feedKeysOf, streamIdOfFeed } from '../../common/feed-channel.ts';
+import { feedKeysOf } from '@aeron/codecs/internal';
+import { DELETED_SUFFIX, FEED_QUERY_PREFIX, streamIdOfFeed } from '../../common/feed-channel.ts';
 import type { ArchiveAccess } from './archive-access.ts';
 import type { ArchiveWaitOptions } from './archive-operations.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';

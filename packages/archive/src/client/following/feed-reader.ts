@@ -4,11 +4,12 @@
  * had when it found that recording. An earlier one that still grows is read along with it.
  * See docs/internals/archive.md#following-a-feed.
  */
+
 import type { Message, Subscription } from '@aeron/client';
+import { deletedBytesOf, hasLostStart, missingBytesOf } from '@aeron/codecs/internal';
 import { AeronError, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { Pace } from '../../common/pace.ts';
-import { deletedBytesOf, hasLostStart, missingBytesOf } from '../../common/recording-gap.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import { type FeedRecording, listFeed } from '../control/list-feed.ts';
 import { checkpointAt, type RecordingCheckpoint } from './checkpoint.ts';

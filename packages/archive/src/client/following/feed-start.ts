@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds where a reader of a feed starts: at the option `from`, or at a checkpoint. */
+import { deletedBytesBefore, feedKeysOf, missingBytesOf } from '@aeron/codecs/internal';
 import { ConfigurationError, withFields } from '@aeron/core/internal';
-import { feedKeysOf } from '../../common/feed-channel.ts';
-import { deletedBytesBefore, missingBytesOf } from '../../common/recording-gap.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import { type FeedRecording, listFeed } from '../control/list-feed.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';

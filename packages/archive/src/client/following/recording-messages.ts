@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `for await` over the messages of recordings. If the replay is lost, a new one starts after the last message. */
 import type { Message } from '@aeron/client';
-import { MAX_POSITION } from '@aeron/codecs/internal';
+import { MAX_POSITION, missingBytesOf } from '@aeron/codecs/internal';
 import { AeronError, checkArgument, checkOptions, Expect, type OptionKinds, withFields } from '@aeron/core/internal';
 import { isMark } from '../../common/clock-steps.ts';
-import { missingBytesOf } from '../../common/recording-gap.ts';
 import { OFFSET, type Offset, offsetMsOf } from '../../common/recording-names.ts';
 import { decodeTimeEntries, type TimeEntry, UNKNOWN_TIME } from '../../common/time-entries.ts';
 import { checkDistinct, inputsWithDeletedRange, noTimesError, RECORDING_IDS, SPEED } from '../../common/time-merge.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Turns the name and the offsets of a replay into ids and dates. */
+import { deletedBytesBefore, deletedBytesOf, type ListedRecording } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
-import { deletedBytesBefore, deletedBytesOf, type ListedRecording } from '../../common/recording-gap.ts';
 import { type Offset, resolveOffset } from '../../common/recording-names.ts';
 import { FollowError } from './follow-error.ts';
 

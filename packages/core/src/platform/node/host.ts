@@ -73,6 +73,8 @@ export class NodeHost implements Host {
   readonly hasSharedMemoryDirectory =
     process.platform === 'linux' &&
     (fs.statSync(SHARED_MEMORY_DIRECTORY, { bigint: true, throwIfNoEntry: false })?.isDirectory() ?? false);
+  readonly serverListDirectory =
+    `${this.hasSharedMemoryDirectory ? SHARED_MEMORY_DIRECTORY : this.temporaryDirectory}/aeron-${this.userName}-servers`;
   readonly environment: Readonly<Record<string, string | undefined>> = Object.freeze({ ...process.env });
   readonly pageSize = pageSize();
   readonly canFreePages = canFreePages();

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The data that is missing before a recording. It is a gap, or it was deleted. */
+import { ChannelUri } from './channel-uri.ts';
 import {
-  ChannelUri,
+  feedKeysOf,
   PREVIOUS_STOP_PARAMETER,
   previousStopOf,
   type RecordingStart,
   resumedAtOf,
   skippedBytesOf,
-} from '@aeron/codecs/internal';
-import { feedKeysOf } from './feed-channel.ts';
+} from './recording-start.ts';
 
 /**
  * Whether data may have been deleted from the start. Only whole segments are deleted. If no gap is stored, a recording
