@@ -59,6 +59,19 @@ describe('the agreed time of three members', () => {
     expect(clocks.quorumTimeMs(10, true)).toBe(WALL_MS + 10);
   });
 
+  it.each([
+    ['reports a clock that stays behind', () => 5000, true],
+    ['blames no clock while it reads a backlog of old messages', (nowMs: number) => 30_000 - 10 * nowMs, false],
+  ])('%s', (_, behindMsAt, expected) => {
+    const clocks = new WallClocks(0, voters(0, 1, 2));
+    let isReported = false;
+    for (let nowMs = 0; nowMs <= 3000; nowMs += 20) {
+      clocks.onReading(1, WALL_MS + nowMs - behindMsAt(nowMs), nowMs);
+      isReported ||= clocks.check(WALL_MS + nowMs, nowMs)?.isSkewed === true;
+    }
+    expect(isReported).toBe(expected);
+  });
+
   it('does not follow many small steps of the only clock', () => {
     const clocks = new WallClocks(0, voters(0));
     for (let nowMs = 0; nowMs <= 10_000; nowMs += 250) {

@@ -107,7 +107,7 @@ interface ClockReading {
   /** The wall clock's time minus the time of this member's monotonic clock. */
   offsetMs: number;
   atMs: number;
-  skewedSinceMs: number | undefined;
+  skew: { readonly sinceMs: number; readonly offsetMs: number } | undefined;
   isReported: boolean;
 }
 
@@ -151,7 +151,7 @@ export class WallClocks {
       reading.offsetMs = offsetMs;
       reading.atMs = nowMs;
     } else if (memberId === this.#memberId || this.#voters.ids.includes(memberId)) {
-      this.#readings.set(memberId, { offsetMs, atMs: nowMs, skewedSinceMs: undefined, isReported: false });
+      this.#readings.set(memberId, { offsetMs, atMs: nowMs, skew: undefined, isReported: false });
     }
     if (memberId === this.#memberId) {
       this.#updateStableOffset(offsetMs, nowMs);
@@ -198,8 +198,12 @@ export class WallClocks {
     for (const [memberId, reading] of this.#readings) {
       const offsetMs = Math.round(nowMs + reading.offsetMs - clusterMs);
       const limitMs = reading.isReported ? MAX_SKEW_MS / 2 : MAX_SKEW_MS;
-      reading.skewedSinceMs = Math.abs(offsetMs) < limitMs ? undefined : (reading.skewedSinceMs ?? reading.atMs);
-      const isSkewed = reading.atMs - (reading.skewedSinceMs ?? reading.atMs) >= SKEW_REPORT_DELAY_MS;
+      // While this member reads a backlog of old messages, their sender's clock seems to be behind, but catches up.
+      const isCatchingUp =
+        !reading.isReported && offsetMs < 0 && offsetMs - (reading.skew?.offsetMs ?? 0) >= limitMs / 4;
+      const skew = (isCatchingUp ? undefined : reading.skew) ?? { sinceMs: reading.atMs, offsetMs };
+      reading.skew = Math.abs(offsetMs) < limitMs ? undefined : skew;
+      const isSkewed = reading.skew !== undefined && reading.atMs - skew.sinceMs >= SKEW_REPORT_DELAY_MS;
       if (isSkewed !== reading.isReported) {
         reading.isReported = isSkewed;
         return { memberId, offsetMs, isSkewed };
