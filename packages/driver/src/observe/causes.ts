@@ -85,6 +85,7 @@ function logged(component: string, ...codes: string[]): Test {
   return (each) => each.component === component && codes.includes(each.reportedCode ?? '');
 }
 
+const isStop = is('DRIVER_STOPPED', 'MEMBER_STOPPED');
 const isArchiveOutage: Test = ({ code, severity }) => code === 'ARCHIVE_STOPPED' && severity !== 'notice';
 const isCorruptServiceFile = logged('service', 'FILE_CORRUPT', 'FILE_ACCESS');
 
@@ -165,7 +166,7 @@ export function groupByCause(
     const nodesOf = ({ driverId }: Finding) => cluster.nodes.filter(({ driver }) => driver.id === driverId);
     // The stop of a member that the cluster no longer needs is no incident.
     const related = [...ungrouped]
-      .filter(({ code, severity }) => !isStop(code) || severity !== 'notice')
+      .filter((finding) => !isStop(finding) || finding.severity !== 'notice')
       .filter(
         (finding) =>
           isClientSymptom(finding, cluster) ||
@@ -230,12 +231,9 @@ function groupUnder(
     );
 }
 
-function findingKind({ code, reportedCode }: Finding): string {
-  return code === 'MEMBER_DISK_FULL' ? 'STORAGE_SPACE' : isStop(code) ? 'DRIVER_STOPPED' : (reportedCode ?? code);
-}
-
-function isStop(code: FindingCode): boolean {
-  return code === 'DRIVER_STOPPED' || code === 'MEMBER_STOPPED';
+function findingKind(finding: Finding): string {
+  const { code, reportedCode = code } = finding;
+  return code === 'MEMBER_DISK_FULL' ? 'STORAGE_SPACE' : isStop(finding) ? 'DRIVER_STOPPED' : reportedCode;
 }
 
 /** Returns one finding for each distinct root cause, or an empty list if the cluster has no incident. */
@@ -287,7 +285,7 @@ function mergeSymptoms(cause: Finding, symptoms: readonly Finding[]): Finding {
 /** If several members are down, rewrites the finding of one to name all of them. */
 function withAllStoppedMembers(cause: Finding, cluster: Cluster): Finding {
   const stopped = cluster.nodes.filter((node) => !isUp(node) && !isRetired(node.member, cluster));
-  if (!isStop(cause.code) || stopped.length < 2) {
+  if (!isStop(cause) || stopped.length < 2) {
     return cause;
   }
   const { symptoms = [], ...original } = cause;
@@ -302,7 +300,7 @@ function withAllStoppedMembers(cause: Finding, cluster: Cluster): Finding {
 
 /** Distinguishes an outage from the loss of one follower, which has the same cause. */
 function withLostQuorum(cause: Finding, cluster: Cluster): Finding {
-  if (!isStop(cause.code) || hasQuorum(cluster)) {
+  if (!isStop(cause) || hasQuorum(cluster)) {
     return cause;
   }
   const leaderText = cluster.referenceMember === undefined ? 'leader' : 'quorum';

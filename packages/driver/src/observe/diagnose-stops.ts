@@ -124,7 +124,7 @@ function severityOfDownMember(member: MemberState, clusters: readonly Cluster[])
 function adviceOf(isPlanned: boolean, members: readonly MemberState[], severity: Severity): string {
   const restart = isPlanned ? 'Start it again' : 'Read its error log. If the process exited, restart it';
   return members.length > 0 && severity !== 'notice'
-    ? `${restart}. Keep the other members running. ${retirementAdviceOf(members)}`
+    ? `${restart}. Keep the other members running.${severity === 'critical' ? ` ${retirementAdviceOf(members)}` : ''}`
     : `${restart}, or delete its directory if you no longer need it.`;
 }
 
