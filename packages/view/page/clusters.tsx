@@ -67,7 +67,6 @@ function ClusterCard({ model, cluster }: { model: ViewModel; cluster: Cluster })
     phase === 'down' && !isRetired(member, cluster) ? member.memberId : [],
   );
   const unreachableIds = (leader ? unreachableFollowers(leader) : []).map(({ memberId }) => memberId);
-  const missingIds = unreachableIds.filter((memberId) => !nodes.some(({ member }) => member.memberId === memberId));
   const degradation = leader && degradationOf(leader, new Set([...downIds, ...unreachableIds]).size);
   const idleText = nodes.some(({ phase }) => phase !== 'down')
     ? 'No leader visible to aeron-view'
@@ -95,9 +94,6 @@ function ClusterCard({ model, cluster }: { model: ViewModel; cluster: Cluster })
       <div class="columns">
         {nodes.map((node) => (
           <Member key={node.driver.id} {...node} leader={leader} problemTone={problemTone} />
-        ))}
-        {missingIds.map((memberId) => (
-          <MissingMember key={memberId} memberId={memberId} tone={problemTone} />
         ))}
       </div>
       <Timeline spans={spans} />
@@ -142,19 +138,6 @@ function degradationOf(leader: MemberState, missingCount: number): string | unde
   }
   const [count, state] = missingCount > 0 ? [missingCount, 'missing'] : [laggingFollowers(leader).length, 'behind'];
   return count === 0 ? undefined : `${count} ${count === 1 ? 'member is' : 'members are'} ${state}`;
-}
-
-/** The card of a member that is not found on any driver in this view. */
-function MissingMember({ memberId, tone }: { memberId: number; tone: string }) {
-  return (
-    <article class={`member ${tone}`} aria-label={describeMember({ memberId })}>
-      <header>
-        <h3>{describeMember({ memberId })}</h3>
-        <span class="badge">down</span>
-      </header>
-      <p>The leader can't reach it, and aeron-view does not see its files.</p>
-    </article>
-  );
 }
 
 interface MemberProps {

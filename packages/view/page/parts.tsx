@@ -2,7 +2,7 @@
 /** Small components that all tabs use. */
 import { channelParameter, formatBytes } from '@aeron/driver/internal-findings';
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 
 export const formatRate = (rate: number): string => `${formatBytes(rate)}/s`;
 export const formatNumber = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 1 });
@@ -101,15 +101,13 @@ export function Info({ info }: { info: Readonly<Record<string, string | number |
 export function useTruncatedList<T>(items: readonly T[], count: number): [readonly T[], ComponentChildren] {
   const [limit, setLimit] = useState(count);
   const hiddenCount = items.length - limit;
-  const button = useRef<HTMLButtonElement>(null);
   // The new items may have pushed the button out of the window.
-  useLayoutEffect(
-    () => void (button.current?.matches(':focus-visible') && button.current.scrollIntoView({ block: 'nearest' })),
-    [limit],
-  );
+  useLayoutEffect(() => {
+    document.querySelector('.more:focus-visible')?.scrollIntoView({ block: 'nearest' });
+  }, [limit]);
   // The button stays when all items are shown, so that it keeps the focus.
   const more = items.length > count && (
-    <button type="button" class="more" ref={button} onClick={() => setLimit(hiddenCount > 0 ? 4 * limit : count)}>
+    <button type="button" class="more" onClick={() => setLimit(hiddenCount > 0 ? 4 * limit : count)}>
       {hiddenCount > 0 ? `Show more (${formatNumber(hiddenCount)} hidden)` : 'Show less'}
     </button>
   );

@@ -60,8 +60,8 @@ it.each<[string, (string | null)[], number[], string[][]]>([
 });
 
 /**
- * Each member is a role or its lower case if it is down, and a term. A member with `!` is not ready, and one with `?` is
- * in an election. A leader lists the members 0 to 2.
+ * Each member is a role or its lower case if it is down, and a term. With `!` it is not ready, and with `?` it is in
+ * an election. A leader lists the members 0 to 2.
  */
 function clusterFrom(text: string): Cluster {
   const drivers = text.split(' ').map(([letter = '', term, mark], memberId) => {

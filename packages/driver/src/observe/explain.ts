@@ -215,7 +215,7 @@ function diagnoseGaps({ id, recordings, startMs }: ArchiveState, { timeMs, membe
   const resumed = recordings.filter((each) => each.skippedBytes > 0 && isRecent(each.startMs));
   // A publisher that ended during the outage leaves no later recording. A member recovers its recordings itself.
   const hasRestarted = members.length === 0 && isRecent(startMs) && timeMs - startMs >= MIN_REPORTED_DURATION_MS;
-  const cutOff = recordings.filter((each) => hasRestarted && each.isInterrupted && (each.stopMs ?? Infinity) <= startMs);
+  const cutOff = recordings.filter((it) => hasRestarted && it.isInterrupted && (it.stopMs ?? Infinity) <= startMs);
   const all = [...resumed, ...cutOff.map((each) => ({ ...each, skippedBytes: UNKNOWN_GAP }))];
   const text = `Archive ${id} has a gap of ${describeGaps(all)} in its recordings of ${describeStreams(all)}.`;
   const advice = "If the archive was not restarted, it fell behind. Check its disk, or raise the stream's term-length.";

@@ -126,7 +126,7 @@ function streamBacklogs(all: readonly CopiedCounter[]): StreamBacklog[] {
   });
 }
 
-/** Finds a stage and its upper bound. A missing counter counts as 0. Of several counters of a type, the last is used. */
+/** Finds a stage and its upper bound. A missing counter counts as 0. Of several of a type, the last is used. */
 function findStage(counters: readonly CopiedCounter[], name: keyof typeof STAGES): [Stage | undefined, bigint] {
   const [position, bound] = STAGES[name].map((type) => counters.findLast(({ typeId }) => typeId === type.typeId));
   const owner = position ?? bound;
