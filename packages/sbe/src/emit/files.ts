@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Assembles emitted snippets into files, and adds the imports that they need. */
+import * as runtime from '@aeron/codecs/sbe';
 import type { Definition, Message, Named, Schema } from '../model/model.ts';
 import { kebab } from '../model/names.ts';
 import { format } from './format.ts';
@@ -30,43 +31,7 @@ export interface EmittedFile {
 
 /** The names that generated code can import from the flyweight module. A file imports only those that it uses. */
 const RUNTIME_EXPORTS = [
-  'arrayIndex',
-  'checkAbsent',
-  'checkBoolean',
-  'checkBytes',
-  'checkChar',
-  'checkDecodedText',
-  'checkDouble',
-  'checkElements',
-  'checkEnum',
-  'checkFloat',
-  'checkInt64',
-  'checkInteger',
-  'checkObject',
-  'checkText',
-  'checkVersion',
-  'checkWritableVersion',
-  'dataEnd',
-  'decodeMessage',
-  'describeMessage',
-  'encodeMessage',
-  'exactValue',
-  'getExactInt64',
-  'getFixedText',
-  'getInt64Data',
-  'getUint64Data',
-  'hasFlag',
-  'invalidMessage',
-  'NO_BUFFER',
-  'putAsciiData',
-  'putByteData',
-  'putFixedOctets',
-  'putInt64Data',
-  'readArray',
-  'readGroup',
-  'SbeJsonReader',
-  'tooShortError',
-  'fieldTooShortError',
+  ...Object.keys(runtime).filter((name) => name !== 'AtomicBuffer' && name !== 'SbeRouter'),
   'type SbeEncodeOptions',
   'type SbeFlyweight',
   'type SbeInput',
