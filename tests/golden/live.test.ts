@@ -35,7 +35,6 @@ describe('the counters of a name resolver', () => {
     AtomicBuffer.allocate(64 * VALUE_LENGTH),
     {
       epochClock: { epochMs: () => 0 },
-      labelCharset: 'ascii',
     },
   );
   const ids = allocateResolverCounters(manager, {

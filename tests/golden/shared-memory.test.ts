@@ -150,7 +150,7 @@ describe('counters', () => {
     let nowMs = 1000;
     const metadata = AtomicBuffer.allocate(8 * 512);
     const values = AtomicBuffer.allocate(8 * 128);
-    const options = { epochClock: { epochMs: () => nowMs }, freeToReuseTimeoutMs: 500, labelCharset: 'ascii' } as const;
+    const options = { epochClock: { epochMs: () => nowMs }, freeToReuseTimeoutMs: 500 } as const;
     const manager = new CountersManager(metadata, values, options);
     for (let i = 0; i < 5; i++) {
       const label = new TextEncoder().encode(`counter ${i}`);
@@ -212,7 +212,6 @@ describe('counters', () => {
   ])('%s is the same in all its bytes', (name, allocate) => {
     const manager = new CountersManager(AtomicBuffer.allocate(512), AtomicBuffer.allocate(128), {
       epochClock: { epochMs: () => 0 },
-      labelCharset: 'ascii',
     });
     expect(allocate(manager).id).toBe(0);
     const record = AtomicBuffer.allocate(RECORD_LENGTH);

@@ -64,7 +64,6 @@ export class StorageFixture {
     this.archiveDirectory = archiveDirectory;
     this.counters = new CountersManager(AtomicBuffer.allocate(COUNTERS * 512), AtomicBuffer.allocate(COUNTERS * 128), {
       epochClock: platform.clock,
-      labelCharset: 'ascii',
     });
     platform.files.createDirectories(archiveDirectory);
     const { files, mapper, clock } = platform;

@@ -113,7 +113,6 @@ export class FakeDriver {
     this.counters = new CountersManager(this.cnc.countersMetadata, this.cnc.countersValues, {
       epochClock: this.platform.clock,
       freeToReuseTimeoutMs: 1000,
-      labelCharset: 'ascii',
     });
     this.ring.nextCorrelationId();
   }

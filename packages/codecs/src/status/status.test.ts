@@ -37,7 +37,6 @@ const { SEND_LOCAL_SOCKET_ADDRESS: SEND_ADDRESS, RECEIVE_LOCAL_SOCKET_ADDRESS: R
 function countersManager(count = 16): CountersManager {
   return new CountersManager(AtomicBuffer.allocate(count * 512), AtomicBuffer.allocate(count * 128), {
     epochClock: { epochMs: () => 0 },
-    labelCharset: 'ascii',
   });
 }
 

@@ -108,9 +108,7 @@ export class AgentRunner {
   close(): Promise<void> {
     this.#isStopping = true;
     if (!this.#isInSlice && (this.#loop !== undefined || !this.#invoker.isStarted)) {
-      this.#cancelNextSlice();
-      this.#runGuarded(() => this.#invoker.close());
-      this.#onClosed(undefined);
+      this.closeNow();
     }
     return this.closed;
   }
@@ -120,7 +118,7 @@ export class AgentRunner {
     this.#isStopping = true;
     this.#cancelNextSlice();
     this.#runGuarded(() => this.#invoker.close());
-    this.#onClosed(undefined);
+    this.#closedResolvers.resolve();
   }
 
   /** Ends the runner's idle period early. Call this method when there is work for the agent. */
@@ -203,9 +201,7 @@ export class AgentRunner {
   /** Schedules the next slice after the idle time, or closes the agent. */
   #scheduleNext(idleDecision: number): void {
     if (this.#isStopping || !this.#invoker.isRunning) {
-      this.#cancelNextSlice();
-      this.#runGuarded(() => this.#invoker.close());
-      this.#onClosed(undefined);
+      this.closeNow();
       return;
     }
     const { scheduler, clock } = this.#loop as EventLoopOptions;
@@ -235,14 +231,6 @@ export class AgentRunner {
 
   #fail(error: unknown): void {
     this.#isStopping = true;
-    this.#onClosed(toError(error));
-  }
-
-  #onClosed(error: Error | undefined): void {
-    if (error === undefined) {
-      this.#closedResolvers.resolve();
-    } else {
-      this.#closedResolvers.reject(error);
-    }
+    this.#closedResolvers.reject(toError(error));
   }
 }

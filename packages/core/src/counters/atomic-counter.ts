@@ -128,11 +128,6 @@ export class AtomicCounter {
     return this.buffer.getRoundedAndAddInt64(this.offset, 1);
   }
 
-  /** Subtracts 1 atomically. @returns the previous value. */
-  decrement(): number {
-    return this.buffer.getRoundedAndAddInt64(this.offset, -1);
-  }
-
   /** Adds `delta` atomically. @returns the previous value. */
   getAndAdd(delta: number): number {
     return this.buffer.getRoundedAndAddInt64(this.offset, delta);

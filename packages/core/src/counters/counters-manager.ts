@@ -37,14 +37,11 @@ export interface CountersManagerOptions {
   readonly epochClock: { epochMs(): number };
   /** How long to wait before the id of a freed counter is reused; default 0. */
   readonly freeToReuseTimeoutMs?: number;
-  /** Encoding of labels; default UTF-8. The media driver uses ASCII, with `?` for other characters. */
-  readonly labelCharset?: 'ascii' | 'utf8';
 }
 
 export class CountersManager extends CountersReader {
   private readonly epochClock: { epochMs(): number };
   private readonly freeToReuseTimeoutMs: number;
-  private readonly labelEncoding: 'ascii' | 'utf8';
   /** Ids of freed counters, oldest first. */
   private readonly freeList: number[] = [];
   /** The holds on ids of freed counters, oldest first. These ids are not in the free list. */
@@ -59,7 +56,6 @@ export class CountersManager extends CountersReader {
     super(metadata, values);
     this.epochClock = options.epochClock;
     this.freeToReuseTimeoutMs = options.freeToReuseTimeoutMs ?? 0;
-    this.labelEncoding = options.labelCharset ?? 'utf8';
   }
 
   /** Number of counters that can be allocated now. */
@@ -179,7 +175,7 @@ export class CountersManager extends CountersReader {
     const storedLength = buffer.getInt32Volatile(offset + COUNTER_LABEL_LENGTH_OFFSET);
     const length = Math.min(Math.max(storedLength, 0), MAX_COUNTER_LABEL_LENGTH);
     const bytes = this.encodeLabel(suffix);
-    const addedLength = utf8PrefixLength(bytes, MAX_COUNTER_LABEL_LENGTH - length);
+    const addedLength = Math.min(bytes.length, MAX_COUNTER_LABEL_LENGTH - length);
     buffer.putUint8Array(offset + COUNTER_LABEL_OFFSET + length, bytes, 0, addedLength);
     buffer.putInt32Release(offset + COUNTER_LABEL_LENGTH_OFFSET, length + addedLength);
   }
@@ -239,21 +235,12 @@ export class CountersManager extends CountersReader {
 
   private encodeLabel(label: string): Uint8Array {
     // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what ASCII is
-    return Buffer.from(this.labelEncoding === 'ascii' ? label.replace(/[^\x00-\x7f]/g, '?') : label);
+    return Buffer.from(label.replace(/[^\x00-\x7f]/g, '?'));
   }
 
   private putLabel(metadataOffset: number, label: Uint8Array): void {
-    const length = utf8PrefixLength(label, MAX_COUNTER_LABEL_LENGTH);
+    const length = Math.min(label.length, MAX_COUNTER_LABEL_LENGTH);
     this.metaDataBuffer.putUint8Array(metadataOffset + COUNTER_LABEL_OFFSET, label, 0, length);
     this.metaDataBuffer.putInt32Release(metadataOffset + COUNTER_LABEL_LENGTH_OFFSET, length);
   }
-}
-
-/** Returns how many of these UTF-8 bytes fit into `limit` without splitting a character. */
-function utf8PrefixLength(bytes: Uint8Array, limit: number): number {
-  let length = Math.min(bytes.length, limit);
-  while (length > 0 && length < bytes.length && ((bytes[length] ?? 0) & 0xc0) === 0x80) {
-    length--;
-  }
-  return length;
 }

@@ -195,13 +195,8 @@ describe('CountersManager', () => {
     expect(reader.getCounterKey(id).getInt32(0)).toBe(6);
   });
 
-  it('truncates UTF-8 labels between characters, and writes ASCII with question marks', () => {
-    const utf8 = newCounters();
-    const id = utf8.manager.allocate('é'.repeat(300));
-    expect(utf8.reader.getCounterLabel(id)).toBe('é'.repeat(190));
-    utf8.manager.setCounterLabel(id, `x${'é'.repeat(300)}`);
-    expect(utf8.reader.getCounterLabel(id)).toBe(`x${'é'.repeat(189)}`);
-    const ascii = newCounters(8, { labelCharset: 'ascii' });
+  it('writes labels in ASCII, with question marks for other characters', () => {
+    const ascii = newCounters();
     expect(ascii.reader.getCounterLabel(ascii.manager.allocate('naïve €'))).toBe('na?ve ?');
   });
 
@@ -309,7 +304,7 @@ describe('AtomicCounter', () => {
     const counter = manager.newCounter('mine', 4);
     expect(counter.id).toBe(1);
     expect([counter.increment(), counter.incrementRelease(), counter.getAndAdd(10)]).toEqual([0, 1, 2]);
-    expect([counter.getAndAddRelease(-2), counter.decrement(), counter.get()]).toEqual([12, 10, 9]);
+    expect([counter.getAndAddRelease(-2), counter.getAndAdd(-1), counter.get()]).toEqual([12, 10, 9]);
     expect([counter.proposeMax(9), counter.proposeMax(12), counter.proposeMaxRelease(11)]).toEqual([
       false,
       true,

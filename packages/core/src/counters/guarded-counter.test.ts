@@ -35,7 +35,6 @@ it("reads a new counter whose registration id is set during the read, as Java's 
   const counters = new CountersManager(AtomicBuffer.allocate(2048), AtomicBuffer.allocate(512), {
     epochClock: { epochMs: () => 0 },
     freeToReuseTimeoutMs: 0,
-    labelCharset: 'ascii',
   });
   const counterId = counters.allocate('rec-pos', 100);
   const typeId = readCounter(counters, counterId, (id) => {

@@ -31,7 +31,7 @@ class Environment {
       clock,
       schedule: new Schedule({ clock }),
       events: NO_DRIVER_EVENTS,
-      counters: new CountersManager(metadata, values, { epochClock: clock, labelCharset: 'ascii' }),
+      counters: new CountersManager(metadata, values, { epochClock: clock }),
       subscriptionLinks: this.subscriptionLinks,
       sessionIds: { remove: note('ended') },
       nativeProxy: { free: note('free log') },

@@ -98,7 +98,6 @@ export function startThreadAgents(
   const cnc = new CncFile(platform.mapper.map(cncFilePath(config.aeronDirectoryName), { access: 'read-write' }));
   const counters = new CountersManager(cnc.countersMetadata, cnc.countersValues, {
     epochClock: platform.clock,
-    labelCharset: 'ascii',
   });
   const resources: AgentResources = {
     config,

@@ -89,7 +89,6 @@ export class AssembledDriver {
       const counters = new CountersManager(cnc.countersMetadata, cnc.countersValues, {
         epochClock: platform.clock,
         freeToReuseTimeoutMs: Math.ceil(config.counterFreeToReuseTimeoutNs / NS_PER_MS),
-        labelCharset: 'ascii',
       });
       const systemCounters = new SystemCounters(counters, config);
       systemCounters.get('BYTES_CURRENTLY_MAPPED').set(cnc.length + lossReport.length);

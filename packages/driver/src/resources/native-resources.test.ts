@@ -52,7 +52,7 @@ function fixture({
   };
   const config = resolveDriverConfig({ options }, platform);
   const counterMemory = [AtomicBuffer.allocate(64 * 512), AtomicBuffer.allocate(64 * 128)] as const;
-  const manager = new CountersManager(...counterMemory, { epochClock: platform.clock, labelCharset: 'ascii' });
+  const manager = new CountersManager(...counterMemory, { epochClock: platform.clock });
   const systemCounters = new SystemCounters(manager, config);
   const store = new LogFileStore(platform, config, onError);
   const onFreeFail = () => {

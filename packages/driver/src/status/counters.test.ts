@@ -16,7 +16,7 @@ const STREAM = { registrationId: 42, sessionId: -7, streamId: 1001, channel: 'ae
 function newManager(count = 64): CountersManager {
   const metadata = AtomicBuffer.allocate(count * 512);
   const values = AtomicBuffer.allocate(count * 128);
-  return new CountersManager(metadata, values, { epochClock: { epochMs: () => 5 }, labelCharset: 'ascii' });
+  return new CountersManager(metadata, values, { epochClock: { epochMs: () => 5 } });
 }
 
 describe('the system counters', () => {

@@ -101,7 +101,7 @@ export class ConductorHarness {
     this.counters = new CountersManager(
       AtomicBuffer.allocate(counterCount * COUNTER_METADATA_RECORD_LENGTH),
       AtomicBuffer.allocate(counterCount * COUNTER_RECORD_LENGTH),
-      { epochClock: this.platform.clock, freeToReuseTimeoutMs: 1000, labelCharset: 'ascii' },
+      { epochClock: this.platform.clock, freeToReuseTimeoutMs: 1000 },
     );
     this.systemCounters = new SystemCounters(this.counters, this.config);
     this.platform.files.createDirectories(DIRECTORY);

@@ -42,7 +42,6 @@ export class GossipNode {
     this.platform = world.platform(host, {});
     this.counters = new CountersManager(AtomicBuffer.allocate(4 * 65_536), AtomicBuffer.allocate(65_536), {
       epochClock: this.platform.clock,
-      labelCharset: 'ascii',
     });
     new SystemCounters(this.counters, {
       threadingMode: 'SHARED',

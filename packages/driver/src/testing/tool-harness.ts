@@ -47,7 +47,6 @@ export class TestDriverFiles {
     this.cnc = createCncFile(platform, config);
     this.counters = new CountersManager(this.cnc.countersMetadata, this.cnc.countersValues, {
       epochClock: platform.clock,
-      labelCharset: 'ascii',
     });
     new SystemCounters(this.counters, config);
     this.errors = new DistinctErrorLog(this.cnc.errorLog, platform.clock);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Identifies the current boot of the machine. */
-import { readFileSync } from 'node:fs';
+
 import { bindKoffi, type Koffi, lazyBinding } from './native/bind-koffi.ts';
+import { readSystemFile } from './system-file.ts';
 
 /** Enough bytes for a UUID string and its terminating NUL. */
 const TEXT_LENGTH = 64;
@@ -22,9 +23,5 @@ export function bootId(): string | undefined {
     const status = sysctl('kern.bootsessionuuid', text, BigUint64Array.of(BigInt(TEXT_LENGTH - 1)), null, 0);
     return status === 0 && text[0] !== 0 ? text.toString('latin1', 0, text.indexOf(0)) : undefined;
   }
-  try {
-    return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
-  } catch {
-    return undefined; // not Linux, or /proc is not mounted
-  }
+  return readSystemFile('/proc/sys/kernel/random/boot_id')?.trim();
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the memory limit of a container, and its usage, from a cgroup of version 1 or 2. */
-import * as fs from 'node:fs';
+
 import * as os from 'node:os';
 import type { CgroupMemory } from '../memory-limit.ts';
+import { readSystemFile } from './system-file.ts';
 
 /** The file layouts of cgroup v1 and v2. If a machine has both, v1 has the memory controller, so v1 is tried first. */
 const CGROUP_LAYOUTS = [
@@ -28,7 +29,7 @@ let readOwnCgroup: CgroupReader | undefined;
 
 /** Reads the cgroup's memory limit and usage. @returns undefined if there was no limit at the first call. */
 export function cgroupMemory(): CgroupMemory | undefined {
-  readOwnCgroup ??= cgroupReader(readText, os.totalmem());
+  readOwnCgroup ??= cgroupReader((path) => readSystemFile(path) ?? '', os.totalmem());
   return readOwnCgroup();
 }
 
@@ -63,12 +64,4 @@ export function cgroupReader(readFile: (path: string) => string, totalMemoryByte
       processBytes: readStatBytes(version.process),
     };
   };
-}
-
-function readText(path: string): string {
-  try {
-    return fs.readFileSync(path, 'latin1');
-  } catch {
-    return ''; // there is no such cgroup, or this process may not see it
-  }
 }

@@ -16,6 +16,7 @@ import { canFreePages, pageSize } from './native/native-memory.ts';
 import { isBunOrDeno } from './native/runtime.ts';
 import { runWithTimeout } from './run-with-timeout.ts';
 import { socketOwner } from './socket-owners.ts';
+import { readSystemFile } from './system-file.ts';
 import { isRunningThread, isWorkerId, portableThreadId } from './thread-ids.ts';
 import { NodeThreadWatch } from './thread-watch.ts';
 
@@ -120,12 +121,9 @@ export class NodeHost implements Host {
     if (isWorkerId(id) || !this.isProcessAlive(id)) {
       return false;
     }
-    try {
-      // The state follows the command name, which is in parentheses and may contain any character.
-      return !hasOwnProc() || !/\) [ZX] [^)]*$/.test(fs.readFileSync(`/proc/${id}/stat`, 'latin1'));
-    } catch {
-      return true; // `/proc` is absent or hides the thread, so only `kill` can tell
-    }
+    // The state follows the command name, which is in parentheses and may contain any character.
+    // If `/proc` is absent or hides the thread, only `kill` can tell.
+    return !hasOwnProc() || !/\) [ZX] [^)]*$/.test(readSystemFile(`/proc/${id}/stat`) ?? '');
   }
 
   isDebugged(): boolean {

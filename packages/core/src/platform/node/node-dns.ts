@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Name lookup by the operating system, in Node's thread pool. */
+
 import { type LookupAddress, lookup } from 'node:dns';
-import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import type { Dns, NameLookup } from '../platform.ts';
+import { readSystemFile } from './system-file.ts';
 
 /** The number of concurrent DNS lookups in Node: half of its default thread pool. Further lookups are queued. */
 const MAX_CONCURRENT_LOOKUPS = 2;
@@ -74,12 +75,8 @@ export class NodeDns implements Dns {
 }
 
 function addressesInHostsFile(host: string): LookupAddress[] {
-  let text: string;
-  try {
-    text = readFileSync(HOSTS_FILE, 'utf8');
-  } catch {
-    return []; // Ignore the error, because the operating system then resolves the name instead.
-  }
+  // Without the file, the operating system resolves the name instead.
+  const text = readSystemFile(HOSTS_FILE) ?? '';
   return text.split('\n').flatMap((line) => {
     const [address = '', ...names] = line.replace(/#.*/, '').trim().toLowerCase().split(/\s+/);
     const family = isIP(address);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Interrupts code that runs too long, even inside a regular expression. */
-import { readFileSync } from 'node:fs';
+
 import { type Context, createContext, Script } from 'node:vm';
 import { NS_PER_MS } from '../time-units.ts';
+import { readSystemFile } from './system-file.ts';
 
 /** A run that times out is retried, unless it used at least this fraction of `limitMs` as CPU time. */
 const MIN_CPU_FRACTION = 1 / 2;
@@ -39,13 +40,10 @@ export function runWithTimeout<Result>(limitMs: number, run: () => Result): { re
 
 /** The CPU time of this thread, or of the whole process if the system does not report it per thread. */
 function cpuTimeMs(): number {
-  try {
-    const runningNs = Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'latin1'), 10);
-    if (runningNs > 0) {
-      return runningNs / NS_PER_MS;
-    }
-  } catch {
-    // Only Linux has this file.
+  // Only Linux has this file.
+  const runningNs = Number.parseInt(readSystemFile('/proc/thread-self/schedstat') ?? '', 10);
+  if (runningNs > 0) {
+    return runningNs / NS_PER_MS;
   }
   const { user, system } = process.cpuUsage();
   return (user + system) / US_PER_MS;

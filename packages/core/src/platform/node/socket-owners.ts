@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Asks Linux whose UDP socket would receive a datagram. The kernel looks it up in a hash table. See sock_diag(7). */
-import { readFileSync } from 'node:fs';
+
 import type { SocketOwner, UdpPort } from '../platform.ts';
 import { NativeBlock } from './datagram/native-block.ts';
 import type { NativeSockets } from './native/native-sockets.ts';
@@ -12,6 +12,7 @@ import {
   Sockaddr,
   systemCallError,
 } from './native/native-sockets.ts';
+import { readSystemFile } from './system-file.ts';
 
 const AF_NETLINK = 16;
 const NETLINK_SOCK_DIAG = 4;
@@ -45,7 +46,7 @@ export function socketOwner(source: UdpPort, target: UdpPort): SocketOwner | und
   if (!hasFoundSocket) {
     throw new Error('the kernel lacks the module udp_diag');
   }
-  ambiguousUserId ??= findAmbiguousUserId(readProcFile);
+  ambiguousUserId ??= findAmbiguousUserId(readSystemFile);
   return userId === undefined ? undefined : ownerOf(userId, process.geteuid?.() ?? 0, ambiguousUserId);
 }
 
@@ -119,12 +120,4 @@ function checked(native: NativeSockets, syscall: string, result: number): number
     throw systemCallError(syscall, native.errno(), 'a query through AF_NETLINK');
   }
   return result;
-}
-
-function readProcFile(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return undefined; // a sandbox hides the file
-  }
 }

@@ -121,17 +121,9 @@ export class SimulatedNetwork {
     this.#partitions.add(linkKey(from, to));
   }
 
-  /** Ends the partition between the two addresses. Without arguments, ends all partitions. */
-  heal(a?: string, b?: string): void {
-    for (const key of [...this.#partitions]) {
-      if (
-        (a === undefined && b === undefined) ||
-        key === linkKey(a ?? '', b ?? '') ||
-        key === linkKey(b ?? '', a ?? '')
-      ) {
-        this.#partitions.delete(key);
-      }
-    }
+  /** Ends all partitions. */
+  heal(): void {
+    this.#partitions.clear();
   }
 
   /** Installs a function that can drop each datagram before the link model applies. Pass undefined to remove it. */
@@ -260,12 +252,10 @@ export class SimulatedNetwork {
 
   #link(from: string, to: string, isLocal: boolean): NetworkLink {
     const key = isLocal ? `local ${from}` : linkKey(from, to);
-    let link = this.#links.get(key);
-    if (link === undefined) {
-      link = new NetworkLink(this.#modelOf(key), this.#random.fork(), this.counts);
-      this.#links.set(key, link);
-    }
-    return link;
+    return this.#links.getOrInsertComputed(
+      key,
+      () => new NetworkLink(this.#modelOf(key), this.#random.fork(), this.counts),
+    );
   }
 
   #modelOf(key: string): LinkModel {
@@ -283,12 +273,7 @@ export class SimulatedNetwork {
 const linkKeys = new Map<string, Map<string, string>>();
 
 function linkKey(from: string, to: string): string {
-  let key = linkKeys.get(from)?.get(to);
-  if (key === undefined) {
-    key = `${from} > ${to}`;
-    linkKeys.set(from, (linkKeys.get(from) ?? new Map<string, string>()).set(to, key));
-  }
-  return key;
+  return linkKeys.getOrInsertComputed(from, () => new Map()).getOrInsertComputed(to, () => `${from} > ${to}`);
 }
 
 /** Returns the address of `host` that has the same family as the target. */
@@ -464,22 +449,11 @@ class SocketTable {
   }
 
   #portsOf(host: SimulatedHost): Map<number, SimulatedSocket[]> {
-    let ports = this.#sockets.get(host);
-    if (ports === undefined) {
-      ports = new Map();
-      this.#sockets.set(host, ports);
-    }
-    return ports;
+    return this.#sockets.getOrInsertComputed(host, () => new Map());
   }
 
   #socketsAt(host: SimulatedHost, port: number): SimulatedSocket[] {
-    const ports = this.#portsOf(host);
-    let bound = ports.get(port);
-    if (bound === undefined) {
-      bound = [];
-      ports.set(port, bound);
-    }
-    return bound;
+    return this.#portsOf(host).getOrInsertComputed(port, () => []);
   }
 
   #isPortInUse(socket: SimulatedSocket, port: number): boolean {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Paths of simulated disks: POSIX, without symbolic links. The working directory is `/`. */
+import { posix } from 'node:path';
 
 const CANONICAL_PATH_PATTERN = /^(\/[^./][^/]*)+$/;
 
@@ -8,15 +9,7 @@ export function canonicalPath(path: string): string {
   if (CANONICAL_PATH_PATTERN.test(path)) {
     return path;
   }
-  const parts: string[] = [];
-  for (const part of path.split('/')) {
-    if (part === '..') {
-      parts.pop();
-    } else if (part !== '' && part !== '.') {
-      parts.push(part);
-    }
-  }
-  return `/${parts.join('/')}`;
+  return posix.resolve('/', path);
 }
 
 /** Returns the parent directory of a canonical path. */

@@ -69,7 +69,11 @@ export class SimulatedMapper implements FileMapper {
       );
     }
     const release = this.#process.own(pinned.release);
+    let isMapped = true;
     const sync = (): void => {
+      if (!isMapped) {
+        return;
+      }
       this.#process.assertAlive();
       try {
         this.#process.host.disk.faults.injectFault('sync', canonicalPath(path));
@@ -80,60 +84,27 @@ export class SimulatedMapper implements FileMapper {
       this.#process.onBlockingSync?.();
       inode.sync();
     };
-    return new SimulatedMappedFile(path, length, pinned, { release, sync });
-  }
-}
-
-interface MappingCalls {
-  release(): void;
-  sync(): void;
-}
-
-class SimulatedMappedFile implements MappedFile {
-  readonly path: string;
-  readonly length: number;
-  #memory: ArrayBuffer;
-  #memoryOffset: number;
-  #calls: MappingCalls | undefined;
-
-  constructor(
-    path: string,
-    length: number,
-    region: { readonly memory: ArrayBuffer; readonly memoryOffset: number },
-    calls: MappingCalls,
-  ) {
-    this.path = path;
-    this.length = length;
-    this.#memory = region.memory;
-    this.#memoryOffset = region.memoryOffset;
-    this.#calls = calls;
-  }
-
-  get memory(): ArrayBuffer {
-    return this.#memory;
-  }
-
-  get memoryOffset(): number {
-    return this.#memoryOffset;
-  }
-
-  sync(): void {
-    this.#calls?.sync();
-  }
-
-  discard(offset: number, length: number): boolean {
-    const isWholePages = offset % SIMULATED_PAGE_SIZE === 0 && length % SIMULATED_PAGE_SIZE === 0;
-    if (this.#calls === undefined || !isWholePages || !isWithinMapping(this, offset, length)) {
-      return false;
-    }
-    new Uint8Array(this.#memory, this.#memoryOffset + offset, length).fill(0);
-    return true;
-  }
-
-  unmap(): void {
-    this.#calls?.release();
-    this.#calls = undefined;
-    this.#memory = new ArrayBuffer(0);
-    this.#memoryOffset = 0;
+    const mapped = {
+      path,
+      length,
+      memory: pinned.memory,
+      memoryOffset: pinned.memoryOffset,
+      sync,
+      discard: (start: number, count: number): boolean => {
+        const isWholePages = start % SIMULATED_PAGE_SIZE === 0 && count % SIMULATED_PAGE_SIZE === 0;
+        if (!isMapped || !isWholePages || !isWithinMapping(mapped, start, count)) {
+          return false;
+        }
+        new Uint8Array(pinned.memory, pinned.memoryOffset + start, count).fill(0);
+        return true;
+      },
+      unmap: (): void => {
+        release();
+        isMapped = false;
+        mapped.memory = new ArrayBuffer(0);
+        mapped.memoryOffset = 0;
+      },
+    };
+    return mapped;
   }
 }

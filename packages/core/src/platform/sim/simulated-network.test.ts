@@ -103,7 +103,7 @@ describe('a simulated network', () => {
     both.world.network.partition(A, B);
     expect(exchange(both, 10)).toEqual([]);
     expect(both.world.network.counts.partitioned).toBe(10);
-    both.world.network.heal(B, A);
+    both.world.network.heal();
     expect(exchange(both, 10)).toHaveLength(10);
   });
 

@@ -24,15 +24,13 @@ export interface ChooseTransportOptions extends BatchTransportOptions {
    * transport, and fails if it can't be used.
    */
   readonly transport?: 'auto' | DatagramTransportName;
-  /** Memory limits for each socket of the `dgram` transport. */
-  readonly limits?: Partial<DgramLimits>;
 }
 
 /** @throws AeronError CONFIGURATION if the selected transport can't be used. */
 export function chooseTransport(options: ChooseTransportOptions = {}): Datagrams {
-  const { transport = 'auto', limits } = options;
+  const { transport = 'auto' } = options;
   if (transport === 'dgram') {
-    return new DgramTransport(limits);
+    return new DgramTransport();
   }
   if (transport !== 'auto') {
     return new BatchTransport(transport, options);
@@ -46,12 +44,12 @@ export function chooseTransport(options: ChooseTransportOptions = {}): Datagrams
       }
     }
   }
-  return new DgramTransport(limits);
+  return new DgramTransport();
 }
 
 // The portable datagram transport, over node:dgram.
 
-const DEFAULT_LIMITS: DgramLimits = { receiveRingLength: 2 * 1024 * 1024, receiveCountMax: 4096, sendCountMax: 256 };
+const LIMITS: DgramLimits = { receiveRingLength: 2 * 1024 * 1024, receiveCountMax: 4096, sendCountMax: 256 };
 
 /**
  * The transport over node:dgram. It works on every platform, as long as the event loop of this thread keeps running.
@@ -61,14 +59,9 @@ const DEFAULT_LIMITS: DgramLimits = { receiveRingLength: 2 * 1024 * 1024, receiv
 class DgramTransport implements Datagrams {
   readonly name = 'dgram';
   readonly wait = undefined; // datagrams arrive on the event loop
-  readonly #limits: DgramLimits;
-
-  constructor(limits: Partial<DgramLimits> = {}) {
-    this.#limits = { ...DEFAULT_LIMITS, ...limits };
-  }
 
   open(options: DatagramOptions): DatagramSocket {
-    return new DgramSocket(options, this.#limits);
+    return new DgramSocket(options, LIMITS);
   }
 
   interfaces(): readonly NetworkInterface[] {
