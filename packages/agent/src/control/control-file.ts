@@ -101,11 +101,6 @@ export class ControlFile {
     return this.#buffer.getRoundedInt64(PID_OFFSET);
   }
 
-  /** When the process last polled for requests, in epoch ms. 0: it has stopped polling. */
-  get heartbeatMs(): number {
-    return this.#buffer.getRoundedInt64Volatile(HEARTBEAT_OFFSET);
-  }
-
   /** Updates the heartbeat timestamp, which shows that the process is polling for requests. */
   updateHeartbeat(epochMs: number): void {
     this.#buffer.putInt64Release(HEARTBEAT_OFFSET, epochMs);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests that control the event logging of a process, and the responses. Both are JSON in the control file. */
-import { AeronError, withFields } from '@aeron/core/internal';
+import { AeronError, checkArgument, Expect, withFields } from '@aeron/core/internal';
 
 /** `on` enables the given events, `off` disables them, and `set` enables them and disables all others. */
 export const CONTROL_ACTIONS = ['status', 'on', 'set', 'off'] as const;
@@ -82,24 +82,16 @@ function parseObject(text: string): Fields {
 }
 
 function asObject(value: unknown): Fields {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new AeronError('INVALID_ARGUMENT', `expected an object, found ${typeof value}`);
-  }
+  checkArgument('message', value, Expect.record);
   return value as Fields;
 }
 
 function requireString(fields: Fields, name: string): string {
-  const value = fields[name];
-  if (typeof value !== 'string') {
-    throw new AeronError('INVALID_ARGUMENT', `expected a string: ${name}=${String(value)}`);
-  }
-  return value;
+  checkArgument(name, fields[name], Expect.text);
+  return fields[name] as string;
 }
 
 function requireNumber(fields: Fields, name: string): number {
-  const value = fields[name];
-  if (typeof value !== 'number' || !Number.isSafeInteger(value)) {
-    throw new AeronError('INVALID_ARGUMENT', `expected an integer: ${name}=${String(value)}`);
-  }
-  return value;
+  checkArgument(name, fields[name], Expect.safeInteger);
+  return fields[name] as number;
 }

@@ -4,8 +4,10 @@
  *
  * @source aeron-cluster/RecordingLog.Entry
  */
+
 import { RECORDING_LOG_ENTRY_BLOCK_LENGTH, RecordingLogEntryFlyweight } from '@aeron/codecs/internal-cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
+import { enumNames } from '../protocol/enum-names.ts';
 
 const RECORDING_LOG_ENTRY_TYPES = { TERM: 0, SNAPSHOT: 1, STANDBY_SNAPSHOT: 2 } as const;
 
@@ -40,9 +42,7 @@ const INVALID_FLAG = 1 << 31;
 const REMOVED_ENTRY_TYPE = -1;
 const ENDPOINT_OFFSET = RECORDING_LOG_ENTRY_BLOCK_LENGTH + 4;
 const MAX_ENTRY_LENGTH = 4096;
-const TYPE_NAMES: ReadonlyMap<number, RecordingLogEntryType> = new Map(
-  Object.entries(RECORDING_LOG_ENTRY_TYPES).map(([name, value]) => [value, name as RecordingLogEntryType]),
-);
+const typeNameOf = enumNames(RECORDING_LOG_ENTRY_TYPES);
 
 /** The length of an entry in the file, including padding. */
 export function entryLength({ type, archiveEndpoint }: Pick<RecordingLogEntry, 'type' | 'archiveEndpoint'>): number {
@@ -58,7 +58,7 @@ export function decodeEntry(buffer: AtomicBuffer, offset: number): RecordingLogE
   if (entryType === REMOVED_ENTRY_TYPE) {
     return undefined;
   }
-  const type = TYPE_NAMES.get(entryType & ~INVALID_FLAG);
+  const type = typeNameOf(entryType & ~INVALID_FLAG);
   if (type === undefined) {
     throw new RangeError(`unknown entryType=${entryType}`);
   }

@@ -41,14 +41,12 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   members: {
     group: 'Inspect the state',
     doc: 'Prints a table of the members with their roles, builds, lag and last contact.',
-    options: ['timeoutNs'],
-    run: withMarkFile(showMembers),
+    ...withMarkFile(showMembers),
   },
   'is-leader': {
     group: 'Inspect the state',
     doc: 'Exits with code 0 if the member is the leader, otherwise with 1.',
-    options: ['timeoutNs'],
-    run: withMarkFile(reportIsLeader),
+    ...withMarkFile(reportIsLeader),
   },
   errors: {
     group: 'Inspect the state',
@@ -71,80 +69,68 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'list-members': {
     group: 'Inspect the state',
     doc: 'Prints the leader and all members, in the format of the Java tool.',
-    options: ['timeoutNs'],
-    run: withMarkFile(listMembers),
+    ...withMarkFile(listMembers),
   },
   'transfer-leadership': {
     group: 'Operate',
     usage: '[member-id]',
     doc: 'Transfers leadership to another member. Run it on the leader.',
-    options: ['timeoutNs'],
-    run: withMarkFile(transferLeadership),
+    ...withMarkFile(transferLeadership),
   },
   snapshot: {
     group: 'Operate',
     doc: 'Makes all members take a snapshot. Run it on the leader.',
-    options: ['timeoutNs'],
-    run: toggleCommand({ action: 'SNAPSHOT' }),
+    ...toggleCommand({ action: 'SNAPSHOT' }),
   },
   purge: {
     group: 'Operate',
     usage: '[sets-to-keep]',
     doc: 'Deletes old snapshots, and the old log entries that no member needs.',
-    options: ['timeoutNs', 'isDryRun'],
-    run: withMarkFile(purge),
+    ...withMarkFile(purge, 'isDryRun'),
   },
   suspend: {
     group: 'Operate',
     doc: 'Suspends the cluster, so that nothing is appended to the log. Run it on the leader.',
-    options: ['timeoutNs'],
-    run: toggleCommand({ action: 'SUSPEND' }),
+    ...toggleCommand({ action: 'SUSPEND' }),
   },
   resume: {
     group: 'Operate',
     doc: 'Resumes a suspended cluster. Run it on the leader.',
-    options: ['timeoutNs'],
-    run: toggleCommand({ action: 'RESUME', during: 'SUSPENDED' }),
+    ...toggleCommand({ action: 'RESUME', during: 'SUSPENDED' }),
   },
   shutdown: {
     group: 'Operate',
     doc: 'Makes all members take a snapshot and stop. Run it on the leader. The command fails if the leader cannot store its snapshot.',
-    options: ['timeoutNs'],
-    run: toggleCommand({ action: 'SHUTDOWN' }),
+    ...toggleCommand({ action: 'SHUTDOWN' }),
   },
   abort: {
     group: 'Operate',
     doc: 'Stops all members without taking a snapshot. Run it on the leader.',
-    options: ['timeoutNs'],
-    run: toggleCommand({ action: 'ABORT' }),
+    ...toggleCommand({ action: 'ABORT' }),
   },
   'add-member': {
     group: 'Change the membership',
     usage: '<address> [standby]',
     doc: 'Adds a member. The member becomes a voter once it has caught up, unless it is added as a standby.',
-    options: ['timeoutNs'],
-    run: withMarkFile(addMember),
+    ...withMarkFile(addMember),
   },
   'promote-member': {
     group: 'Change the membership',
     usage: '<id-or-address>',
     doc: 'Promotes a standby to a voter.',
-    options: ['timeoutNs'],
-    run: withMarkFile(changeMembers('promote')),
+    ...withMarkFile(changeMembers('promote')),
   },
   'move-member': {
     group: 'Change the membership',
     usage: '<id-or-address> <new-address>',
     doc: "Changes a member's address.",
-    options: ['timeoutNs'],
-    run: withMarkFile(changeMembers('move')),
+    ...withMarkFile(changeMembers('move')),
   },
   'remove-member': {
     group: 'Change the membership',
     usage: '<id-or-address>',
     doc: 'Removes a member, which then stops.',
-    options: ['timeoutNs'],
-    run: withMarkFile(changeMembers('remove')),
+    ...withMarkFile(changeMembers('remove')),
   },
   backup: {
     group: 'Back up and restore',
@@ -187,8 +173,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Back up and restore',
     usage: '[delay]',
     doc: 'Prints or sets the time at which a running continuous backup (ClusterBackup) next checks for new snapshots.',
-    options: ['timeoutNs'],
-    run: withMarkFile(backupQuery),
+    ...withMarkFile(backupQuery),
   },
   repair: {
     group: 'Back up and restore',
@@ -200,14 +185,12 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'standby-snapshot': {
     group: 'Back up and restore',
     doc: 'Makes only the standbys take a snapshot. Run it on the leader.',
-    options: ['timeoutNs'],
-    run: toggleCommand({ action: 'STANDBY_SNAPSHOT' }),
+    ...toggleCommand({ action: 'STANDBY_SNAPSHOT' }),
   },
   'replicate-standby-snapshot': {
     group: 'Back up and restore',
     doc: 'Makes the member copy the newest snapshot that a standby has taken.',
-    options: ['timeoutNs'],
-    run: toggleCommand({ action: 'REPLICATE_STANDBY_SNAPSHOT' }),
+    ...toggleCommand({ action: 'REPLICATE_STANDBY_SNAPSHOT' }),
   },
   'recording-log': {
     group: 'Inspect the log and the snapshots',
@@ -228,8 +211,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'force-new-cluster': {
     group: 'Repair',
     doc: 'Recovers from the loss of a majority by making this stopped member the only member of a new cluster. Acknowledged writes can be lost.',
-    options: ['timeoutNs', 'archiveDirectoryName', 'isDryRun'],
-    run: withMarkFile(forceNewCluster),
+    ...withMarkFile(forceNewCluster, 'archiveDirectoryName', 'isDryRun'),
   },
   salvage: {
     group: 'Repair',
@@ -240,14 +222,12 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   reconfigure: {
     group: 'Repair',
     doc: 'Shuts the cluster down and prepares a new log, so that you can change the term length or MTU of the log. Run it on each member.',
-    options: ['timeoutNs'],
-    run: withMarkFile(reconfigure),
+    ...withMarkFile(reconfigure),
   },
   'validate-recording-log': {
     group: 'Repair',
     doc: 'Marks snapshots as invalid if their data is missing from the archive.',
-    options: ['timeoutNs'],
-    run: toggleCommand({ action: 'VALIDATE_RECORDING_LOG' }),
+    ...toggleCommand({ action: 'VALIDATE_RECORDING_LOG' }),
   },
   'invalidate-latest-snapshot': {
     group: 'Repair',
@@ -266,13 +246,16 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
 };
 
-/** Wraps a command that needs the mark file of a member, which may still be starting. */
-export function withMarkFile(run: CommandRow['run']): CommandRow['run'] {
-  return async (context, args) =>
-    (await awaitMarkFile(context)) ? run(context, args) : fail(context, NO_MARK_FILE_MESSAGE);
+/** Wraps a command that needs the mark file of a member, which may still be starting. It takes a timeout. */
+export function withMarkFile(run: CommandRow['run'], ...options: NonNullable<CommandRow['options']>): RunAndOptions {
+  return {
+    options: ['timeoutNs', ...options],
+    run: async (context, args) =>
+      (await awaitMarkFile(context)) ? run(context, args) : fail(context, NO_MARK_FILE_MESSAGE),
+  };
 }
 
-function toggleCommand(row: ToggleRequest): CommandRow['run'] {
+function toggleCommand(row: ToggleRequest): RunAndOptions {
   return withMarkFile((context) => applyToggle(context, row));
 }
 
@@ -291,3 +274,5 @@ async function printPid(context: ClusterToolContext): Promise<number> {
   context.print(String(pid), { pid });
   return EXIT_SUCCESS;
 }
+
+type RunAndOptions = Pick<CommandRow, 'run' | 'options'>;

@@ -178,7 +178,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
     }
     const fields = { ...spec, sourceIdentity, state, stateIndex, flow, counters, logMemory };
     const image = new PublicationImage(fields, dependencies);
-    endpoint.addImage();
+    endpoint.incRef();
     images.add(image);
     const receiverSpec: ReceiverImageSpec = {
       ...setup,

@@ -13,14 +13,27 @@ export abstract class EndpointRecord {
   readonly channel: UdpChannel;
   readonly status: EndpointStatus;
   readonly bufferLengths: SocketBufferLengths;
-  /** Whether no stream uses the endpoint. */
-  abstract readonly isUnused: boolean;
+  /** The number of publications or images that use the endpoint. */
+  #refCount = 0;
 
   constructor(channel: UdpChannel, status: AtomicCounter, dependencies: BaseDependencies) {
     this.endpointId = dependencies.nextId();
     this.channel = channel;
     this.status = new EndpointStatus(status, channel.uri);
     this.bufferLengths = bufferLengthsOf(channel, dependencies);
+  }
+
+  /** Whether no stream uses the endpoint. */
+  get isUnused(): boolean {
+    return this.#refCount === 0;
+  }
+
+  incRef(): void {
+    this.#refCount++;
+  }
+
+  decRef(): void {
+    this.#refCount--;
   }
 
   /**

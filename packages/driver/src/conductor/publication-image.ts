@@ -343,7 +343,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     if (isRejoin && !this.#isReplaced()) {
       receiver.send({ kind: 'remove-cool-down', endpointId: endpoint.endpointId, streamId, sessionId });
     }
-    endpoint.removeImage();
+    endpoint.decRef();
     receiveEndpoints.closeIfUnused(endpoint);
   }
 

@@ -20,7 +20,6 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   controlAddress: SocketAddress;
   readonly #subscriptionCounts = new Map<string, number>();
   #unboundResponseSubCount = 0;
-  #imageCount = 0;
 
   constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, track: TrackResource) {
     const { counters } = dependencies;
@@ -37,8 +36,8 @@ export class ReceiveEndpointRecord extends EndpointRecord {
     return this.channel.controlMode === 'manual';
   }
 
-  get isUnused(): boolean {
-    return this.#subscriptionCounts.size === 0 && this.#unboundResponseSubCount === 0 && this.#imageCount === 0;
+  override get isUnused(): boolean {
+    return this.#subscriptionCounts.size === 0 && this.#unboundResponseSubCount === 0 && super.isUnused;
   }
 
   matchesTag(channel: UdpChannel): boolean {
@@ -77,14 +76,6 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   removeWaitingResponse(): void {
     this.#unboundResponseSubCount--;
     assert(this.#unboundResponseSubCount >= 0, `no response subscription is waiting: channel=${this.channel.uri}`);
-  }
-
-  addImage(): void {
-    this.#imageCount++;
-  }
-
-  removeImage(): void {
-    this.#imageCount--;
   }
 
   close(): void {

@@ -21,7 +21,6 @@ export class SendEndpointRecord extends EndpointRecord {
   readonly destinationCount: AtomicCounter | undefined;
   /** The socket's local port. Undefined until the socket is open. */
   boundPort: number | undefined;
-  #refCount = 0;
 
   constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, track: TrackResource) {
     const { counters } = dependencies;
@@ -32,18 +31,6 @@ export class SendEndpointRecord extends EndpointRecord {
     this.destinationCount = isMultiDestination(channel)
       ? track(newChannelCounter(counters, 'MDC_DESTINATIONS', registrationId, channel.uri))
       : undefined;
-  }
-
-  get isUnused(): boolean {
-    return this.#refCount === 0;
-  }
-
-  incRef(): void {
-    this.#refCount++;
-  }
-
-  decRef(): void {
-    this.#refCount--;
   }
 
   /** Whether a spy's channel refers to this endpoint, possibly by its ephemeral control port. */

@@ -45,11 +45,7 @@ export function multicastFlowControlStrategy(config: StrategyConfig): StrategyCo
 
 /** Parses a group tag from the hexadecimal digits of a little-endian int64. */
 function tagFromBytes(text: string | undefined): bigint | undefined {
-  if (text === undefined || text === '') {
-    return undefined;
-  }
-  const bytes = text.match(/../g) ?? [];
-  return BigInt.asIntN(64, BigInt(`0x${bytes.reverse().join('')}`));
+  return text ? Buffer.from(text, 'hex').readBigInt64LE() : undefined;
 }
 
 function mtuExceedsWindowProblem({ mtuLength, initialWindowLength }: NetworkConfig): string | undefined {

@@ -70,33 +70,18 @@ export class RandomLossGenerator implements LossGenerator {
  * @source aeron-driver/FixedLossGenerator
  */
 export class FixedLossGenerator implements LossGenerator {
-  readonly #header = new DataHeaderFlyweight();
-  readonly #droppedOffsets = new DroppedOffsets();
-  readonly #termId: number;
-  readonly #startOffset: number;
-  readonly #endOffset: number;
+  readonly #loss: FirstTransmissionLoss;
 
   /** `termOffset` and `length` give the range to drop, in bytes within the term. */
   constructor(termId: number, termOffset: number, length: number) {
     checkArgument('termId', termId, Expect.int32);
     checkArgument('termOffset', termOffset, Expect.nonNegativeInteger);
     checkArgument('length', length, Expect.nonNegativeInteger);
-    this.#termId = termId;
-    this.#startOffset = termOffset;
-    this.#endOffset = termOffset + length;
+    this.#loss = new FirstTransmissionLoss(termId, (start, end) => end > termOffset && start < termOffset + length);
   }
 
   shouldDropFrame(buffer: AtomicBuffer, offset: number, length: number): boolean {
-    const header = this.#header.wrap(buffer, offset);
-    if (!isDataOfTerm(header, length, this.#termId)) {
-      return false;
-    }
-    const termOffset = header.termOffset;
-    const endOffset = termOffset + length;
-    if (endOffset <= this.#startOffset || termOffset >= this.#endOffset) {
-      return false;
-    }
-    return this.#droppedOffsets.recordIfFirstTransmission(header.streamId, header.sessionId, termOffset, endOffset);
+    return this.#loss.shouldDropFrame(buffer, offset, length);
   }
 }
 
@@ -107,12 +92,7 @@ export class FixedLossGenerator implements LossGenerator {
  * @source aeron-driver/MultiGapLossGenerator
  */
 export class MultiGapLossGenerator implements LossGenerator {
-  readonly #header = new DataHeaderFlyweight();
-  readonly #droppedOffsets = new DroppedOffsets();
-  readonly #termId: number;
-  readonly #gapRadix: number;
-  readonly #gapLength: number;
-  readonly #lastGapLimit: number;
+  readonly #loss: FirstTransmissionLoss;
 
   /**
    * @param gapRadix distance between gaps in bytes, rounded up to a power of two.
@@ -130,29 +110,15 @@ export class MultiGapLossGenerator implements LossGenerator {
         withFields`gapLength must be less than gapRadix: gapLength=${gapLength} gapRadix=${radix}`,
       );
     }
-    this.#termId = termId;
-    this.#gapRadix = radix;
-    this.#gapLength = gapLength;
-    this.#lastGapLimit = totalGaps * radix + gapLength;
+    this.#loss = new FirstTransmissionLoss(termId, (start, end) => {
+      const gapOffset = start - (start % radix);
+      const startsInGap = gapOffset > 0 && start < gapOffset + Math.max(1, gapLength);
+      return start <= totalGaps * radix + gapLength && (startsInGap || end > gapOffset + radix);
+    });
   }
 
   shouldDropFrame(buffer: AtomicBuffer, offset: number, length: number): boolean {
-    const header = this.#header.wrap(buffer, offset);
-    if (!isDataOfTerm(header, length, this.#termId)) {
-      return false;
-    }
-    const termOffset = header.termOffset;
-    const endOffset = termOffset + length;
-    if (termOffset > this.#lastGapLimit || !this.#overlapsGap(termOffset, endOffset)) {
-      return false;
-    }
-    return this.#droppedOffsets.recordIfFirstTransmission(header.streamId, header.sessionId, termOffset, endOffset);
-  }
-
-  #overlapsGap(termOffset: number, endOffset: number): boolean {
-    const gapOffset = termOffset - (termOffset % this.#gapRadix);
-    const startsInGap = gapOffset > 0 && termOffset < gapOffset + Math.max(1, this.#gapLength);
-    return startsInGap || endOffset > gapOffset + this.#gapRadix;
+    return this.#loss.shouldDropFrame(buffer, offset, length);
   }
 }
 
@@ -166,27 +132,39 @@ function isDataOfTerm(header: DataHeaderFlyweight, length: number, termId: numbe
   return isData && header.termId === termId;
 }
 
-/** For each stream and session, the end of the range whose first transmission was dropped. */
-class DroppedOffsets {
+/** Drops the first transmission of the selected ranges of one term. */
+class FirstTransmissionLoss {
+  readonly #header = new DataHeaderFlyweight();
+  readonly #termId: number;
+  readonly #isSelected: (start: number, end: number) => boolean;
+  /** For each stream and session, the end of the range whose first transmission was dropped. */
   readonly #endBySessionByStream = new Map<number, Map<number, number>>();
   #count = 0;
 
-  /** Whether this is the first transmission of the range. If so, the range is recorded as dropped. */
-  recordIfFirstTransmission(streamId: number, sessionId: number, termOffset: number, endOffset: number): boolean {
-    let endBySession = this.#endBySessionByStream.get(streamId);
-    const droppedEnd = endBySession?.get(sessionId);
+  constructor(termId: number, isSelected: (start: number, end: number) => boolean) {
+    this.#termId = termId;
+    this.#isSelected = isSelected;
+  }
+
+  shouldDropFrame(buffer: AtomicBuffer, offset: number, length: number): boolean {
+    const header = this.#header.wrap(buffer, offset);
+    if (
+      !isDataOfTerm(header, length, this.#termId) ||
+      !this.#isSelected(header.termOffset, header.termOffset + length)
+    ) {
+      return false;
+    }
+    const { streamId, sessionId, termOffset } = header;
+    const droppedEnd = this.#endBySessionByStream.get(streamId)?.get(sessionId);
     if (droppedEnd === undefined && this.#count >= MAX_TRACKED_STREAMS) {
       return false;
     }
     if (droppedEnd !== undefined && droppedEnd > termOffset) {
       return false;
     }
-    if (endBySession === undefined) {
-      endBySession = new Map();
-      this.#endBySessionByStream.set(streamId, endBySession);
-    }
+
     this.#count += droppedEnd === undefined ? 1 : 0;
-    endBySession.set(sessionId, endOffset);
+    this.#endBySessionByStream.getOrInsert(streamId, new Map()).set(sessionId, termOffset + length);
     return true;
   }
 }

@@ -27,20 +27,17 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
     group: 'Operate a typed service',
     usage: '<name> <size-or-default>',
     doc: 'Changes a limit of a typed service on all members, such as: set-limit tableMemoryBytes 2g.',
-    options: ['timeoutNs'],
-    run: withMarkFile(setServiceLimit),
+    ...withMarkFile(setServiceLimit),
   },
   'hold-feature-level': {
     group: 'Operate a typed service',
     doc: 'Pins the feature level (the version of the built-in behaviour) at its current value, so that an upgrade of the @aeron packages can be rolled back.',
-    options: ['timeoutNs'],
-    run: withMarkFile((context) => holdFeatureLevel(context, true)),
+    ...withMarkFile((context) => holdFeatureLevel(context, true)),
   },
   'finalize-feature-level': {
     group: 'Operate a typed service',
     doc: 'Completes an upgrade by letting the feature level (the version of the built-in behaviour) rise. After that, the members cannot roll back to a release that does not support the new level.',
-    options: ['timeoutNs'],
-    run: withMarkFile((context) => holdFeatureLevel(context, false)),
+    ...withMarkFile((context) => holdFeatureLevel(context, false)),
   },
   ...CLUSTER_COMMANDS,
 };

@@ -4,11 +4,13 @@
  * corrupt recordings. The caller must poll the session while a task runs. A Java archive does not protect recordings
  * and does not report corruption.
  */
-import { type Task, until } from '@aeron/core/internal';
+
+import type { Task } from '@aeron/core/internal';
 import type { RecordingCorruption } from '../../common/recording-corruption.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { awaitExtension } from '../control/await-extension.ts';
+import { awaitDone } from '../replay/open-replay.ts';
 
 const MAX_LISTED_CORRUPTIONS = 100;
 
@@ -27,7 +29,10 @@ export function* protectRecordings(session: ArchiveSession): Task<number | undef
 /** Lists the corruption that the archive has found so far, newest recordings first. */
 export function* listCorruption(session: ArchiveSession): Task<readonly RecordingCorruption[]> {
   return (yield* canVerify(session))
-    ? (yield* awaitRequest(session.request('ListCorruptionRequest', { maxCount: MAX_LISTED_CORRUPTIONS }))).descriptors
+    ? (yield* awaitDone(
+        'AWAIT_ARCHIVE',
+        session.request('ListCorruptionRequest', { maxCount: MAX_LISTED_CORRUPTIONS }),
+      )).descriptors
     : [];
 }
 
@@ -43,7 +48,8 @@ export function* verifyRecording(
   fromPosition = 0,
 ): Task<RecordingCorruption | undefined> {
   for (let position = fromPosition; position >= 0 && (yield* canVerify(session));) {
-    const { descriptors, relevantId } = yield* awaitRequest(
+    const { descriptors, relevantId } = yield* awaitDone(
+      'AWAIT_ARCHIVE',
       session.request('VerifyRecordingRequest', { recordingId, position }),
     );
     if (descriptors.length > 0) {
@@ -81,12 +87,4 @@ function* requestIfSupported<Descriptor>(
   }
   supportsIntegrityBySession.set(session, isSupported);
   return isSupported ? request.relevantId : undefined;
-}
-
-function* awaitRequest<Descriptor>(request: ArchiveRequest<Descriptor>): Task<ArchiveRequest<Descriptor>> {
-  yield* until('AWAIT_ARCHIVE', () => request.isDone || undefined);
-  if (request.error !== undefined) {
-    throw request.error;
-  }
-  return request;
 }

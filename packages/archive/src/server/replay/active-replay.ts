@@ -50,7 +50,7 @@ export interface ActiveReplayInfo {
 export class ActiveReplay implements Session {
   readonly info: ActiveReplayInfo;
   readonly #dependencies: ConductorDependencies;
-  readonly #request: ControlRequest;
+  readonly request: ControlRequest;
   readonly #pendingPublication: PendingResource<ExclusivePublication>;
   readonly #state: StateMachine<State>;
   #publication: ExclusivePublication | undefined;
@@ -61,7 +61,7 @@ export class ActiveReplay implements Session {
   constructor(dependencies: ConductorDependencies, request: ControlRequest, info: ActiveReplayInfo) {
     this.info = info;
     this.#dependencies = dependencies;
-    this.#request = request;
+    this.request = request;
     this.#pendingPublication = addPublication(dependencies.aeron, info.channel, info.streamId);
     this.#state = new StateMachine<State>(`replay-${info.replayId}`, TRANSITIONS, 'INIT', (oldState, newState) =>
       this.#logTransition(oldState, newState),
@@ -104,7 +104,7 @@ export class ActiveReplay implements Session {
       this.#onEnded(reply);
     } else if (this.#state.current === 'INIT') {
       this.#state.transition('REPLAY');
-      this.#request.ok(reply.replaySessionId);
+      this.request.ok(reply.replaySessionId);
     }
   }
 
@@ -117,7 +117,7 @@ export class ActiveReplay implements Session {
       events.log('REPLAY_SESSION_ERROR', { sessionId, recordingId, errorMessage: error.message });
     }
     const text = `failed to create replay publication: ${error.message}`;
-    this.#request.fail(this.#publication === undefined ? new ArchiveError('GENERIC', text) : error);
+    this.request.fail(this.#publication === undefined ? new ArchiveError('GENERIC', text) : error);
   }
 
   get isDormant(): boolean {
@@ -140,9 +140,9 @@ export class ActiveReplay implements Session {
   close(): void {
     // Send no response if the archive is shutting down: the client retries after a disconnect, but not after an error.
     const wasStoppedOrCompleted = this.#stopReason !== '' || this.#isComplete;
-    if (wasStoppedOrCompleted && !this.#request.hasResponded) {
+    if (wasStoppedOrCompleted && !this.request.hasResponded) {
       const { recordingId } = this.info.recording;
-      this.#request.fail(
+      this.request.fail(
         new ArchiveError('GENERIC', withFields`replay was stopped before it started: recordingId=${recordingId}`),
       );
     }
@@ -219,7 +219,7 @@ export class ActiveReplay implements Session {
   /** Describes the replay and its client, for the error message when a replay blocks a change to a recording. */
   toString(): string {
     const { channel, streamId } = this.info;
-    const { controlSessionId, image, clientInfo } = this.#request.session.info;
+    const { controlSessionId, image, clientInfo } = this.request.session.info;
     const client = `controlSessionId=${controlSessionId} sourceIdentity=${image.sourceIdentity} clientInfo=(${clientInfo})`;
     return `replaySessionId=${this.#replaySessionId} position=${this.position} streamId=${streamId} channel=${channel} ${client}`;
   }

@@ -50,7 +50,6 @@ export class Replays {
   readonly #recordings: Recordings;
   readonly #integrity: IntegrityChecker;
   readonly #sessions = new Set<ActiveReplay>();
-  readonly #requesterIdentities = new WeakMap<ActiveReplay, Identity>();
   readonly #quotas: PeerQuotas;
   #nextReplayId = 1;
 
@@ -107,7 +106,6 @@ export class Replays {
       onClosed: (closed) => void this.#sessions.delete(closed),
     });
     this.#sessions.add(session);
-    this.#requesterIdentities.set(session, request.identity);
     this.#dependencies.sessions.add(session);
   }
 
@@ -150,8 +148,7 @@ export class Replays {
   ): boolean {
     const { recording, channel } = replay.info;
     return (
-      (permissions.mayStopReplayOf(this.#requesterIdentities.get(replay)) ||
-        permissions.mayChange(toOwnedResource(recording))) &&
+      (permissions.mayStopReplayOf(replay.request.identity) || permissions.mayChange(toOwnedResource(recording))) &&
       session.isAuthorised(ARCHIVE_SCHEMA.messages[name].templateId, subjectOf(recording, channel))
     );
   }
@@ -163,7 +160,7 @@ export class Replays {
       throw new ArchiveError('MAX_REPLAYS', `max concurrent replays reached ${maxConcurrentReplays}`);
     }
     const clientReplays = [...this.#sessions].filter(
-      (session) => !session.isDone && this.#requesterIdentities.get(session) === identity,
+      (session) => !session.isDone && session.request.identity === identity,
     );
     const rejection = this.#quotas.rejection(identity, clientReplays.length + 1);
     if (rejection !== undefined) {

@@ -23,15 +23,9 @@ export function requireRecording(catalog: Pick<Catalog, 'find'>, recordingId: nu
   return recording;
 }
 
-type StreamInfo = Pick<Image, 'joinPosition' | 'initialTermId' | 'termBufferLength' | 'mtuLength'>;
-
-/** Maps each image field to the recording field that it must equal. */
-const IMAGE_TO_RECORDING_FIELD: Readonly<Record<keyof StreamInfo, keyof RecordingDescriptor>> = {
-  joinPosition: 'stopPosition',
-  initialTermId: 'initialTermId',
-  termBufferLength: 'termBufferLength',
-  mtuLength: 'mtuLength',
-};
+/** The fields of an image that must match the recording. It must join at the recording's stop position. */
+const STREAM_FIELDS = ['joinPosition', 'initialTermId', 'termBufferLength', 'mtuLength'] as const;
+type StreamInfo = Pick<Image, (typeof STREAM_FIELDS)[number]>;
 
 /** Checks that the image can extend the recording. @throws ArchiveError ACTIVE_RECORDING or INVALID_EXTENSION. */
 export function checkExtension(recording: RecordingDescriptor, image: StreamInfo): void {
@@ -39,13 +33,10 @@ export function checkExtension(recording: RecordingDescriptor, image: StreamInfo
   if (recording.stopPosition === NULL_POSITION) {
     throw new ArchiveError('ACTIVE_RECORDING', `cannot extend active recording ${recordingId}`);
   }
-  const differences = (Object.keys(IMAGE_TO_RECORDING_FIELD) as (keyof StreamInfo)[])
-    .map((name) => ({ name, recorded: IMAGE_TO_RECORDING_FIELD[name] }))
-    .filter(({ name, recorded: recordingField }) => image[name] !== recording[recordingField])
-    .map(
-      ({ name, recorded: recordingField }) =>
-        `image.${name}=${image[name]} != rec.${recordingField}=${recording[recordingField]}`,
-    );
+  const differences = STREAM_FIELDS.flatMap((name) => {
+    const field = name === 'joinPosition' ? 'stopPosition' : name;
+    return image[name] === recording[field] ? [] : `image.${name}=${image[name]} != rec.${field}=${recording[field]}`;
+  });
   if (differences.length > 0) {
     const advice = 'Add the publication with the initial position, term length and MTU of the recording.';
     const text = `cannot extend recording ${recordingId} ${differences.join(', ')}. ${advice}`;

@@ -7,14 +7,8 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import { segmentBasePosition } from '../../common/segment-files.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
-/** The fields that must match for a segment migration, mapped to their names in error messages. */
-const MATCHING_FIELDS = {
-  segmentFileLength: 'SegmentFileLength',
-  termBufferLength: 'TermBufferLength',
-  initialTermId: 'InitialTermId',
-  streamId: 'StreamId',
-  mtuLength: 'MtuLength',
-} as const;
+/** The fields that must match for a segment migration. */
+const MATCHING_FIELDS = ['segmentFileLength', 'termBufferLength', 'initialTermId', 'streamId', 'mtuLength'] as const;
 
 /** @throws ArchiveError ACTIVE_RECORDING if the recording is still active. The message includes `action`. */
 export function checkStopped({ recordingId, stopPosition }: RecordingDescriptor, action: 'truncate' | 'purge'): void {
@@ -75,11 +69,9 @@ export function checkMigration(source: RecordingDescriptor, destination: Recordi
   if (source.stopPosition === NULL_POSITION) {
     throw new ArchiveError('GENERIC', `recording ${source.recordingId} is still active`);
   }
-  const mismatchedField = (Object.keys(MATCHING_FIELDS) as (keyof typeof MATCHING_FIELDS)[]).find(
-    (name) => source[name] !== destination[name],
-  );
+  const mismatchedField = MATCHING_FIELDS.find((name) => source[name] !== destination[name]);
   if (mismatchedField !== undefined) {
-    const name = MATCHING_FIELDS[mismatchedField];
+    const name = mismatchedField.replace(/^./, (first) => first.toUpperCase());
     const values = `src${name}=${source[mismatchedField]} dst${name}=${destination[mismatchedField]}`;
     throw new ArchiveError('GENERIC', `invalid migrate: ${values}`);
   }
