@@ -7,9 +7,14 @@ import type { Platform } from '../platform/platform.ts';
 
 const ENTRY_PATTERN = /%(2F|5C)[\w-]*mark[\w-]*\.dat$/;
 
+/** Another user may have created the directory first, to learn the paths or to invent servers. */
+function isUsable(files: Platform['files'], directory: string | undefined): directory is string {
+  return directory !== undefined && files.isOwnedByOtherUser?.(directory) !== true;
+}
+
 /** Returns the paths of the listed mark files. @throws the errors of the file system. */
 export function readServerList({ files, host }: Pick<Platform, 'files' | 'host'>): string[] {
-  const names = host.serverListDirectory === undefined ? [] : files.list(host.serverListDirectory);
+  const names = isUsable(files, host.serverListDirectory) ? files.list(host.serverListDirectory) : [];
   return names.filter((name) => ENTRY_PATTERN.test(name)).map(decodeURIComponent);
 }
 
@@ -19,6 +24,8 @@ export function addToServerList({ files, host }: Pick<Platform, 'files' | 'host'
   try {
     if (host.serverListDirectory !== undefined) {
       files.createDirectories(host.serverListDirectory);
+    }
+    if (isUsable(files, host.serverListDirectory)) {
       files.open(entryOf(files.canonical(markPath)), 'create').close();
     }
     for (const path of readServerList({ files, host }).filter((each) => files.kind(each) === 'none')) {
