@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Paths of simulated disks: POSIX, without symbolic links. The working directory is `/`. */
-import { posix } from 'node:path';
 
 const CANONICAL_PATH_PATTERN = /^(\/[^./][^/]*)+$/;
 
@@ -9,7 +8,15 @@ export function canonicalPath(path: string): string {
   if (CANONICAL_PATH_PATTERN.test(path)) {
     return path;
   }
-  return posix.resolve('/', path);
+  const parts: string[] = [];
+  for (const part of path.split('/')) {
+    if (part === '..') {
+      parts.pop();
+    } else if (part !== '' && part !== '.') {
+      parts.push(part);
+    }
+  }
+  return `/${parts.join('/')}`;
 }
 
 /** Returns the parent directory of a canonical path. */

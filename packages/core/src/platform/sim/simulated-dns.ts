@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The DNS of a simulated world: a table of names, with configurable latency and failures. */
-import { isIP } from 'node:net';
 import type { NameLookup } from '../platform.ts';
 import type { EventQueue } from './event-queue.ts';
 import { systemError } from './system-error.ts';
@@ -41,7 +40,7 @@ export class SimulatedDns {
   /** Starts a lookup. Its result is taken from the table when the latency has passed. */
   lookup(host: string): NameLookup {
     const lookup = new SimulatedLookup();
-    if (isIP(host) !== 0) {
+    if (isNumeric(host)) {
       resolve(lookup, [host]);
     } else {
       this.#events.add(this.latenciesNs.get(host) ?? this.latencyNs, () => this.#respond(host, lookup));
@@ -59,6 +58,10 @@ export class SimulatedDns {
       lookup.state = 'failed';
     }
   }
+}
+
+function isNumeric(host: string): boolean {
+  return host.includes(':') || /^\d+\.\d+\.\d+\.\d+$/.test(host);
 }
 
 function resolve(lookup: SimulatedLookup, addresses: readonly string[]): void {

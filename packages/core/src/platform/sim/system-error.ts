@@ -1,8 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Simulated operating system errors, with the real error codes. */
-import { getSystemErrorMap } from 'node:util';
 
-const MESSAGES_BY_CODE = new Map(getSystemErrorMap().values()).set('ENOTFOUND', 'name does not resolve');
+const MESSAGES_BY_CODE: Readonly<Record<string, string>> = {
+  EACCES: 'permission denied',
+  EADDRINUSE: 'address already in use',
+  EADDRNOTAVAIL: 'address not available',
+  EBADF: 'bad file descriptor',
+  EEXIST: 'file already exists',
+  EINVAL: 'invalid argument',
+  EIO: 'i/o error',
+  EISDIR: 'illegal operation on a directory',
+  EMSGSIZE: 'message too long',
+  ENOENT: 'no such file or directory',
+  ENOSPC: 'no space left on device',
+  ENOTDIR: 'not a directory',
+  ENOTEMPTY: 'directory not empty',
+  ENOTFOUND: 'name does not resolve',
+  EXDEV: 'cross-device link not permitted',
+};
 
 /** The properties of a system error that callers of the platform can rely on. */
 export interface SystemError extends Error {
@@ -12,8 +27,6 @@ export interface SystemError extends Error {
 
 /** Creates an error like those of Node's system calls. */
 export function systemError(code: string, syscall: string, pathOrAddress: string): SystemError {
-  const error = new Error(
-    `${code}: ${MESSAGES_BY_CODE.get(code) ?? 'simulated failure'}, ${syscall} '${pathOrAddress}'`,
-  );
+  const error = new Error(`${code}: ${MESSAGES_BY_CODE[code] ?? 'simulated failure'}, ${syscall} '${pathOrAddress}'`);
   return Object.assign(error, { code, syscall });
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lists the active network interfaces. On Linux, it reads from sysfs the properties that Node does not report. */
 
+import * as fs from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { ConfigurationError, toError } from '@aeron/base/internal';
 import type { NetworkInterface } from '../../platform.ts';
-import { readSystemFile } from '../system-file.ts';
 
 const IFF_MULTICAST = 0x1000;
 const SYSFS = '/sys/class/net';
@@ -63,7 +63,10 @@ function addressesByInterface(): ReturnType<typeof networkInterfaces> {
 }
 
 function readSysfs(name: string, attribute: string): number | undefined {
-  // The file is missing if this is not Linux, or if the interface is an alias.
-  const value = Number(readSystemFile(`${SYSFS}/${name}/${attribute}`));
-  return Number.isInteger(value) ? value : undefined;
+  try {
+    const value = Number(fs.readFileSync(`${SYSFS}/${name}/${attribute}`, 'latin1').trim());
+    return Number.isInteger(value) ? value : undefined;
+  } catch {
+    return undefined; // this is not Linux, or the interface is an alias that sysfs does not list
+  }
 }
