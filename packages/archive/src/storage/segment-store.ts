@@ -212,23 +212,13 @@ export function clearTail(file: OpenFile, offset: number, segmentFileLength: num
 }
 
 function hasDataAfter(file: OpenFile, offset: number): boolean {
+  const zeros = Buffer.alloc(READ_CHUNK_LENGTH);
   for (const { bytes } of readChunks(file, offset, Number.POSITIVE_INFINITY, READ_CHUNK_LENGTH)) {
-    if (!isZero(bytes)) {
+    if (zeros.compare(bytes, 0, bytes.length, 0, bytes.length) !== 0) {
       return true;
     }
   }
   return false;
-}
-
-/** Whether all bytes are zero. Compares 32-bit words for speed, so `bytes` must be 4-byte aligned. */
-function isZero(bytes: Uint8Array): boolean {
-  const words = new Int32Array(bytes.buffer, bytes.byteOffset, bytes.length >> 2);
-  for (let i = 0; i < words.length; i++) {
-    if (words[i] !== 0) {
-      return false;
-    }
-  }
-  return bytes.subarray(words.byteLength).every((byte) => byte === 0);
 }
 
 /** Reads a range of a file, and skips its holes. The bytes of a chunk are valid until the next one is read. */

@@ -2,7 +2,7 @@
 import { FRAME_HEADER_TYPE_OFFSET, FrameType } from '@aeron/codecs/internal';
 import { AtomicBuffer, resolveSettings } from '@aeron/core/internal';
 import { type LossGenerator, RandomLossGenerator } from '../strategies/loss-generator.ts';
-import { type LossConfig, lossProblem, lossSettings, receiveEndpointLoss, sendEndpointLoss } from './loss-settings.ts';
+import { createLossSupplier, type LossConfig, lossProblem, lossSettings } from './loss-settings.ts';
 import { socketSettings } from './socket-settings.ts';
 
 const DATAGRAMS = 1000;
@@ -32,8 +32,8 @@ const random = () => 12345;
 describe('loss configured by settings', () => {
   it('is disabled by default', () => {
     const config = configOf({ debugSendDataLossRate: 0.5, debugReceiveDataLossRate: 0.5 });
-    expect(sendEndpointLoss(config, random)).toBeUndefined();
-    expect(receiveEndpointLoss(config, random)).toBeUndefined();
+    expect(createLossSupplier(config, 'Send', random)).toBeUndefined();
+    expect(createLossSupplier(config, 'Receive', random)).toBeUndefined();
   });
 
   it('repeats with the configured seeds, one per direction', () => {
@@ -51,8 +51,8 @@ describe('loss configured by settings', () => {
       options[`debug${direction}LossSeed`] = i === 3 ? -1 : 100 + i;
     });
     const config = configOf(options);
-    const send = sendEndpointLoss(config, random)?.();
-    const receive = receiveEndpointLoss(config, random)?.();
+    const send = createLossSupplier(config, 'Send', random)?.();
+    const receive = createLossSupplier(config, 'Receive', random)?.();
     const seeds = [100, 101, 102, random()];
     expect([send?.data, send?.control, receive?.data, receive?.control].map(lostOnes)).toEqual(
       seeds.map((seed) => lostOnes(new RandomLossGenerator(0.5, seed))),
@@ -67,8 +67,8 @@ describe('loss configured by settings', () => {
       receiveChannelEndpointSupplier: 'debug',
       debugReceiveControlLossRate: 1,
     });
-    const send = sendEndpointLoss(config, random)?.();
-    const receive = receiveEndpointLoss(config, random)?.();
+    const send = createLossSupplier(config, 'Send', random)?.();
+    const receive = createLossSupplier(config, 'Receive', random)?.();
     expect(lost(send?.data)).toBeGreaterThan(400);
     expect(lost(send?.data)).toBeLessThan(600);
     expect(lost(send?.control)).toBeLessThan(200);
@@ -79,8 +79,8 @@ describe('loss configured by settings', () => {
 
   it('applies to interceptors: incoming data at a receiver, incoming control frames at a sender', () => {
     const config = configOf({ incomingInterceptors: ['loss'], lossArgs: 'rate=1|seed=3|recv-msg-mask=8' });
-    const send = sendEndpointLoss(config, random)?.();
-    const receive = receiveEndpointLoss(config, random)?.();
+    const send = createLossSupplier(config, 'Send', random)?.();
+    const receive = createLossSupplier(config, 'Receive', random)?.();
     expect(lost(send?.control, FrameType.SM)).toBe(DATAGRAMS); // 1 << 3
     expect(lost(send?.control, FrameType.NAK)).toBe(0);
     expect(lost(receive?.data, FrameType.SM)).toBe(DATAGRAMS);
@@ -93,7 +93,7 @@ describe('loss configured by settings', () => {
       lossArgs: 'rate=0.5',
       fixedLossArgs: 'term-id=1|term-offset=0|length=64',
     });
-    const supplier = sendEndpointLoss(config, random);
+    const supplier = createLossSupplier(config, 'Send', random);
     expect(supplier?.().data).not.toBe(supplier?.().data);
     expect(lost(supplier?.().data)).toBeGreaterThan(400);
   });

@@ -85,21 +85,11 @@ export type EndpointLossSupplier = () => EndpointLoss;
 
 type RandomInt32 = () => number;
 
-/** Returns the loss supplier for send endpoints, if loss is configured. @throws ConfigurationError. */
-export function sendEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
-  return createLossSupplier(config, 'Send', randomInt32);
-}
-
-/** Returns the loss supplier for receive endpoints, if loss is configured. @throws ConfigurationError. */
-export function receiveEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
-  return createLossSupplier(config, 'Receive', randomInt32);
-}
-
 /** Validates the settings that configure loss. @returns the problem, if there is one. */
 export function lossProblem(config: LossConfig): string | undefined {
   try {
-    sendEndpointLoss(config, () => 0)?.();
-    receiveEndpointLoss(config, () => 0)?.();
+    createLossSupplier(config, 'Send', () => 0)?.();
+    createLossSupplier(config, 'Receive', () => 0)?.();
     return undefined;
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
@@ -114,7 +104,8 @@ interface DirectionLoss {
   readonly seed: number;
 }
 
-function createLossSupplier(
+/** Returns the loss supplier for the endpoints of one side, if loss is configured. @throws ConfigurationError. */
+export function createLossSupplier(
   config: LossConfig,
   side: 'Send' | 'Receive',
   randomInt32: RandomInt32,

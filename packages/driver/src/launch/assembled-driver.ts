@@ -30,7 +30,7 @@ import {
 import { DriverConductor } from '../conductor/driver-conductor.ts';
 import { receiverConfig, senderConfig } from '../config/agent-configs.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
-import { receiveEndpointLoss, sendEndpointLoss } from '../config/loss-settings.ts';
+import { createLossSupplier } from '../config/loss-settings.ts';
 import { hasAgentThreads, threadIdleStrategy } from '../config/thread-settings.ts';
 import { allocateResolverCounters } from '../naming/resolver-counters.ts';
 import { Receiver } from '../receiver/receiver.ts';
@@ -199,7 +199,7 @@ export function createAgent(role: AgentRole, resources: AgentResources, queues: 
       return new Sender(
         {
           ...networkAgentDependencies(resources),
-          endpointLoss: suppliers.sendEndpointLoss ?? sendEndpointLoss(config, randomInt32),
+          endpointLoss: suppliers.sendEndpointLoss ?? createLossSupplier(config, 'Send', randomInt32),
           randomInt32,
           flowControlSupplier: suppliers.flowControl,
           inbox: queues.inbox('to-sender'),
@@ -212,7 +212,7 @@ export function createAgent(role: AgentRole, resources: AgentResources, queues: 
       return new Receiver(
         {
           ...networkAgentDependencies(resources),
-          endpointLoss: suppliers.receiveEndpointLoss ?? receiveEndpointLoss(config, randomInt32),
+          endpointLoss: suppliers.receiveEndpointLoss ?? createLossSupplier(config, 'Receive', randomInt32),
           inbox: queues.inbox('to-receiver'),
           conductor: queues.proxy('from-receiver'),
           config: receiverConfig(config),

@@ -226,21 +226,13 @@ class ControlStreams {
   readonly #isResponseMode: boolean;
   #pendingPublication: PendingResource<ExclusivePublication> | undefined;
   #pendingSubscription: PendingResource<Subscription> | undefined;
-  #publication: ExclusivePublication | undefined;
-  #subscription: Subscription | undefined;
+  publication: ExclusivePublication | undefined;
+  subscription: Subscription | undefined;
 
   constructor(aeron: Aeron, config: ArchiveClientConfig) {
     this.#aeron = aeron;
     this.#config = config;
     this.#isResponseMode = ChannelUri.isControlModeResponse(config.channels.response);
-  }
-
-  get publication(): ExclusivePublication | undefined {
-    return this.#publication;
-  }
-
-  get subscription(): Subscription | undefined {
-    return this.#subscription;
   }
 
   /** Requests the second stream as soon as the first is added. @throws RegistrationError if the driver rejects one. */
@@ -249,11 +241,11 @@ class ControlStreams {
     if (this.#isResponseMode) {
       this.#pollSubscription(nowNs);
     }
-    if (this.#publication === undefined && (!this.#isResponseMode || this.#subscription !== undefined)) {
+    if (this.publication === undefined && (!this.#isResponseMode || this.subscription !== undefined)) {
       this.#pendingPublication ??= this.#addPublication();
-      this.#publication = this.#pendingPublication.poll(nowNs);
+      this.publication = this.#pendingPublication.poll(nowNs);
     }
-    if (this.#publication !== undefined) {
+    if (this.publication !== undefined) {
       this.#pollSubscription(nowNs);
     }
   }
@@ -266,14 +258,14 @@ class ControlStreams {
 
   #pollSubscription(nowNs: number): void {
     this.#pendingSubscription ??= this.#addSubscription();
-    this.#subscription ??= this.#pendingSubscription.poll(nowNs);
+    this.subscription ??= this.#pendingSubscription.poll(nowNs);
   }
 
   #addPublication(): PendingResource<ExclusivePublication> {
     const { channels, settings } = this.#config;
     const uri = ChannelUri.parse(channels.request);
-    if (this.#subscription !== undefined) {
-      uri.put('response-correlation-id', String(this.#subscription.registrationId));
+    if (this.subscription !== undefined) {
+      uri.put('response-correlation-id', String(this.subscription.registrationId));
     }
     return addPublication(this.#aeron, uri.toString(), settings.controlRequestStreamId);
   }
@@ -281,8 +273,8 @@ class ControlStreams {
   #addSubscription(): PendingResource<Subscription> {
     const { channels, settings } = this.#config;
     const uri = ChannelUri.parse(channels.response);
-    if (this.#publication !== undefined) {
-      uri.put('session-id', String(this.#publication.sessionId));
+    if (this.publication !== undefined) {
+      uri.put('session-id', String(this.publication.sessionId));
     }
     return addSubscription(this.#aeron, uri.toString(), settings.controlResponseStreamId);
   }

@@ -66,7 +66,6 @@ export class ActiveRecording implements Session {
   #announcedPosition: number;
   #stopReason = '';
   #elapsedMs = (): number => 0;
-  #isStopRequested = false;
   #wasToldToStop = false;
   #isDraining = false;
 
@@ -127,10 +126,8 @@ export class ActiveRecording implements Session {
   stop(reason: string): void {
     this.#stopReason = reason;
     this.#wasToldToStop = true;
-    if (this.#state.current === 'INIT') {
-      // Let the recording start first, so that the client gets the start signal as well as the stop signal.
-      this.#isStopRequested = true;
-    } else if (this.#state.current === 'RECORDING') {
+    // In INIT, the recording starts first, so that the client gets the start signal as well as the stop signal.
+    if (this.#state.current === 'RECORDING') {
       this.#state.transition('INACTIVE');
       this.#dependencies.recorder.send({ type: 'stopRecording', recordingId: this.recordingId });
     }
@@ -192,7 +189,7 @@ export class ActiveRecording implements Session {
       return 0;
     }
     this.#start(this.#counter, this.#syncPolicy);
-    if (this.#isStopRequested) {
+    if (this.#wasToldToStop) {
       this.stop(this.#stopReason);
     }
     return 1;
