@@ -192,24 +192,7 @@ export class Catalog {
   }
 
   /** Updates a recording in any state. @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if the result is invalid. */
-  update(recordingId: number, changes: RecordingChanges): RecordingDescriptor {
-    return this.#update(recordingId, changes);
-  }
-
-  /** Like `update`, but starts no sync. A power failure may undo the change until `awaitDurable` completes. */
-  updateWithoutSync(recordingId: number, changes: RecordingChanges): RecordingDescriptor {
-    return this.#update(recordingId, changes, 'later');
-  }
-
-  /** Waits without blocking until the entry is synced. A failed sync does not roll the entry back. */
-  *awaitDurable(recordingId: number): Task<void> {
-    yield* until('SYNC_CATALOG', () => this.pollDurable(recordingId) || undefined);
-    if ((this.describe(recordingId)?.state ?? RecordingState.DELETED) === RecordingState.DELETED) {
-      this.commitRecords.remove(recordingId);
-    }
-  }
-
-  #update(recordingId: number, changes: RecordingChanges, requestedSync?: CatalogSyncMode): RecordingDescriptor {
+  update(recordingId: number, changes: RecordingChanges, requestedSync?: CatalogSyncMode): RecordingDescriptor {
     const entry = this.#entryOf(recordingId);
     if (entry === undefined) {
       throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);
@@ -230,6 +213,19 @@ export class Catalog {
       (newRecord?.corruption === commitRecord?.corruption ? chooseSyncMode(before, descriptor) : 'always');
     this.#write(this.#entryWithCapacity(descriptor), descriptor, sync, newRecord);
     return descriptor;
+  }
+
+  /** Like `update`, but starts no sync. A power failure may undo the change until `awaitDurable` completes. */
+  updateWithoutSync(recordingId: number, changes: RecordingChanges): RecordingDescriptor {
+    return this.update(recordingId, changes, 'later');
+  }
+
+  /** Waits without blocking until the entry is synced. A failed sync does not roll the entry back. */
+  *awaitDurable(recordingId: number): Task<void> {
+    yield* until('SYNC_CATALOG', () => this.pollDurable(recordingId) || undefined);
+    if ((this.describe(recordingId)?.state ?? RecordingState.DELETED) === RecordingState.DELETED) {
+      this.commitRecords.remove(recordingId);
+    }
   }
 
   /** Makes a recording protected by writing its entry and commit record. Replaces a missing or corrupt entry. */

@@ -24,11 +24,10 @@ function queues() {
 
 describe.each(queues())('agent queue %s', (_name, proxy, inbox) => {
   it('is empty before the first offer and after all commands were drained', () => {
-    const seen = [inbox.isEmpty];
+    const drain = (): number => inbox.drain(() => undefined, 10);
+    const before = drain();
     proxy.offer(example(1));
-    seen.push(inbox.isEmpty);
-    inbox.drain(() => undefined, 1);
-    expect([...seen, inbox.isEmpty]).toEqual([true, false, true]);
+    expect([before, drain(), drain()]).toEqual([0, 1, 0]);
   });
 
   it('delivers commands in order, up to the limit', () => {

@@ -20,7 +20,6 @@ export interface AgentProxy<Command> {
 
 /** The receiving end of a queue, polled by the agent in its duty cycle. */
 export interface AgentInbox<Command> {
-  readonly isEmpty: boolean;
   /** Registers the job that is woken whenever a command arrives. Call this method only once. */
   registerJob(job: Job): void;
   /** Delivers at most `limit` commands. @returns how many were delivered. */
@@ -35,10 +34,6 @@ export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbo
 
   constructor(capacity: number = AGENT_QUEUE_CAPACITY) {
     this.#capacity = capacity;
-  }
-
-  get isEmpty(): boolean {
-    return this.#commands.length === 0;
   }
 
   get isFull(): boolean {

@@ -8,6 +8,7 @@ import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { RecordingCorruptionFlyweight } from '@aeron/codecs/internal-archive';
 import { AtomicBuffer, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { rethrowUnlessBadSector } from '../../storage/bad-sectors.ts';
 import { type Corruption, corruptionText } from '../../storage/commit-file.ts';
 import { markCorrupt } from '../../storage/commit-record-changes.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -118,9 +119,7 @@ export class IntegrityChecker {
       try {
         return verifyFrames(store, recording, catalog.commitRecords.get(recording.recordingId)?.spans ?? [], from, to);
       } catch (error) {
-        if ((error as { readonly code?: unknown }).code !== 'EIO') {
-          throw error;
-        }
+        rethrowUnlessBadSector(error);
         if (attempt === READ_ATTEMPTS) {
           return { position: from, problem: toError(error).message, isUnreadable: true };
         }

@@ -66,14 +66,12 @@ export class PositionWaits {
 
   #waitsFor(target: WaitTarget): RecordingWaits {
     const key = `${target.recordingId} ${target.isDurable}`;
-    let waits = this.#waitsByTarget.get(key);
-    if (waits === undefined) {
+    return this.#waitsByTarget.getOrInsertComputed(key, () => {
       const onClosed = (): void => void this.#waitsByTarget.delete(key);
-      waits = new RecordingWaits(this.#dependencies, this.#recordings, this.#quota, target, onClosed);
-      this.#waitsByTarget.set(key, waits);
+      const waits = new RecordingWaits(this.#dependencies, this.#recordings, this.#quota, target, onClosed);
       this.#dependencies.sessions.add(waits);
-    }
-    return waits;
+      return waits;
+    });
   }
 }
 
