@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nodePlatform } from '../internal.ts';
+import { nodePlatform } from '../platform/node/node-platform.ts';
 import { addToServerList, readServerList } from './server-list.ts';
 
 it("neither writes nor reads a list in another user's directory", () => {
