@@ -51,7 +51,7 @@ describe('a log file', () => {
 
   it('is renamed to the first unused number when it is full', () => {
     const { files, open, read } = newFiles();
-    files.append('/logs/events.log.2', Buffer.from('somebody else'));
+    files.write('/logs/events.log.2', Buffer.from('somebody else'));
     const file = open(30);
     for (const line of ['0123456789', '0123456789', 'third', '0123456789abcdefghij', 'last']) {
       file.write(line);

@@ -157,7 +157,6 @@ export interface Files {
   read(path: string): Uint8Array;
   /** Replaces the file's content. */
   write(path: string, content: Uint8Array): void;
-  append(path: string, content: Uint8Array): void;
   open(path: string, mode: FileMode): OpenFile;
   /** The number of background syncs that this thread has started and that have not completed. */
   readonly pendingSyncCount: number;

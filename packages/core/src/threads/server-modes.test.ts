@@ -75,13 +75,18 @@ class Writer implements Agent {
       if (text === '!') {
         throw new AgentTerminationError('told to end');
       }
-      this.#platform.files.append(FILE, new TextEncoder().encode(text));
+      this.#append(text);
       this.#conductor.offer({ writtenText: text });
     }, 1);
   }
 
   onClose(): void {
-    this.#platform.files.append(FILE, new TextEncoder().encode('.'));
+    this.#append('.');
+  }
+
+  #append(text: string): void {
+    const { files } = this.#platform;
+    files.write(FILE, Buffer.concat([files.kind(FILE) === 'none' ? Buffer.of() : files.read(FILE), Buffer.from(text)]));
   }
 }
 

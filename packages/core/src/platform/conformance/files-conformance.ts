@@ -81,17 +81,12 @@ function names(make: MakeSubject): void {
 function contents(make: MakeSubject): void {
   const test = withSubject(make);
 
-  test('reads back written, replaced and appended content', (subject) => {
+  test('reads back written and replaced content', (subject) => {
     const { files } = subject.platform;
     const path = at(subject, 'file');
     files.write(path, pattern(100));
     files.write(path, pattern(50, 7));
     expect(files.read(path)).toEqual(pattern(50, 7));
-    files.append(path, pattern(3, 9));
-    expect(files.length(path)).toBe(53);
-    expect([...files.read(path).subarray(50)]).toEqual([9, 10, 11]);
-    files.append(at(subject, 'new'), pattern(2));
-    expect(files.length(at(subject, 'new'))).toBe(2);
   });
 
   test('returns a copy of the content', (subject) => {

@@ -56,12 +56,6 @@ const call: fc.Arbitrary<[string, Call]> = fc.oneof(
     .tuple(path, content)
     .map<[string, Call]>(([name, bytes]) => [`write ${name}`, (files, root) => files.write(`${root}/${name}`, bytes)]),
   fc
-    .tuple(path, content)
-    .map<[string, Call]>(([name, bytes]) => [
-      `append ${name}`,
-      (files, root) => files.append(`${root}/${name}`, bytes),
-    ]),
-  fc
     .tuple(path, path)
     .map<[string, Call]>(([from, to]) => [
       `rename ${from} ${to}`,

@@ -19,7 +19,7 @@ import {
 import { NodeOpenFile } from './open-file.ts';
 import { blockingSync } from './thread-watch.ts';
 
-const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;
+const { O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;
 
 /** The `statfs` type of tmpfs, Linux's in-memory file system. */
 const TMPFS_TYPE = 0x01021994;
@@ -141,15 +141,7 @@ export class NodeFiles implements Files {
   }
 
   write(name: string, content: Uint8Array): void {
-    this.#write(name, content, O_TRUNC);
-  }
-
-  append(name: string, content: Uint8Array): void {
-    this.#write(name, content, O_APPEND);
-  }
-
-  #write(name: string, content: Uint8Array, flag: number): void {
-    const descriptor = openForWriting(name, O_WRONLY | O_CREAT | flag, this.#access);
+    const descriptor = openForWriting(name, O_WRONLY | O_CREAT | O_TRUNC, this.#access);
     try {
       namingPath(name, () => fs.writeFileSync(descriptor, content));
     } finally {

@@ -76,7 +76,7 @@ export class SimulatedDisk {
   }
 
   /** Opens or creates a file, after checking permissions and faults. */
-  open(path: string, mode: FileMode | 'replace' | 'append'): Inode {
+  open(path: string, mode: FileMode): Inode {
     const exists = this.#nodes.has(path);
     const operation = mode !== 'read' && mode !== 'read-write' && !exists ? 'create' : 'open';
     this.faults.checkPermission(operation, path, mode !== 'read');

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Implements `Files` for a simulated process, on the simulated disk of its host. */
+
 import { toError } from '@aeron/base/internal';
+import { withOpenFile } from '../durable-files.ts';
 import { type MemoryLimit, memoryLimitOf, usableBytesOf } from '../memory-limit.ts';
 import type { FileMode, FileSync, Files, OpenFile, PathKind, Scheduler } from '../platform.ts';
 import type { SimulatedDisk } from './disk.ts';
@@ -98,7 +100,7 @@ export class SimulatedFiles implements Files {
   }
 
   read(path: string): Uint8Array {
-    return this.#withOpenFile(path, 'read', (file) => {
+    return withOpenFile(this, path, 'read', (file) => {
       const content = new Uint8Array(file.length());
       file.read(0, content, 0, content.length);
       return content;
@@ -106,14 +108,10 @@ export class SimulatedFiles implements Files {
   }
 
   write(path: string, content: Uint8Array): void {
-    this.#withOpenFile(path, 'replace', (file) => {
+    withOpenFile(this, path, 'open-or-create', (file) => {
       file.truncate(0);
       file.write(0, content, 0, content.length);
     });
-  }
-
-  append(path: string, content: Uint8Array): void {
-    this.#withOpenFile(path, 'append', (file) => file.write(file.length(), content, 0, content.length));
   }
 
   open(path: string, mode: FileMode): OpenFile {
@@ -143,7 +141,7 @@ export class SimulatedFiles implements Files {
     return this.#disk.find(canonicalPath(path));
   }
 
-  #open(path: string, mode: FileMode | 'replace' | 'append'): SimulatedOpenFile {
+  #open(path: string, mode: FileMode): SimulatedOpenFile {
     const inode = this.#disk.open(canonicalPath(path), mode);
     return new SimulatedOpenFile(this.#process, canonicalPath(path), {
       inode,
@@ -178,15 +176,6 @@ export class SimulatedFiles implements Files {
     const totalMs = waitedMs + delayMs;
     const check = (): void => (totalMs >= faults.syncMs ? finish() : this.#afterSyncTime(totalMs, finish));
     this.#scheduler.after(delayMs, check, true);
-  }
-
-  #withOpenFile<T>(path: string, mode: FileMode | 'replace' | 'append', use: (file: OpenFile) => T): T {
-    const file = this.#open(path, mode);
-    try {
-      return use(file);
-    } finally {
-      file.close();
-    }
   }
 }
 

@@ -14,7 +14,6 @@ const rejection = expect.objectContaining({ code: 'FILE_ACCESS', message: expect
 
 const WRITERS: Record<string, (platform: Platform, path: string) => void> = {
   write: ({ files }, path) => files.write(path, CONTENT),
-  append: ({ files }, path) => files.append(path, CONTENT),
   openOrCreate: ({ files }, path) => files.open(path, 'open-or-create').close(),
 };
 const CREATORS: typeof WRITERS = {
