@@ -43,9 +43,9 @@ import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Counters
 
-${GENERATED} Type ids, labels and keys are those of the Java and C drivers.
+${GENERATED} Type ids, labels and keys are those of the Java and C drivers, which lack the type ids 190 to 195, and those from 10000.
 
-Counters show what a driver does. They are 64-bit numbers in \`cnc.dat\`. Each has a type id, a label for humans, and a key of at most 112
+Counters are 64-bit numbers in \`cnc.dat\`. Each has a type id, a label for humans, and a key of at most 112
 bytes for applications. [\`aeron-stat\`](TOOLS.md#aeron-stat) shows them live. Applications read them with \`aeron.countersReader\`.
 You can [export them as metrics](../guides/operating/monitoring.md#metrics-for-prometheus-and-opentelemetry) to Prometheus and OpenTelemetry, under the names in the column "metric".
 
@@ -67,7 +67,7 @@ ${markdownTable(
 
 const SYSTEM = `## System counters
 
-Their type id is ${SYSTEM_COUNTER_TYPE_ID}. Each driver has one instance of each system counter, whose counter id is in the column "id". Some labels end with a version, a
+Their type id is ${SYSTEM_COUNTER_TYPE_ID}. Each driver has one of each. Some labels end with a version, a
 threading mode or a threshold. These counters belong to no client.`;
 
 const DRIVER = `## Counters of streams, channels and clients
@@ -78,7 +78,7 @@ added the publication or subscription, or none (0 or -1).`;
 
 const OTHERS = `## Other counters of the driver
 
-The first counter in this table exists only in this implementation. The second also exists in the C driver.`;
+The second counter also exists in the C driver.`;
 
 const ARCHIVE = `## Archive
 

@@ -29,7 +29,7 @@ const AERON_ERRORS = `## AeronError
 
 Operational failures are \`AeronError\`s. Their \`code\` never changes its meaning: check it with \`isAeronError(error, 'TIMEOUT')\`, not the
 class or message. \`message\` states what failed, with \`name=value\` pairs, and often what to do; \`cause\` is the underlying error. \`category\`
-is \`FATAL\`, \`ERROR\` or \`WARN\`. \`FATAL\` means that the client or driver cannot continue. Some codes have a subclass with more fields.
+is \`ERROR\` unless the table names another, and \`WARN\` for warnings. \`FATAL\` means that the client or driver cannot continue. Some codes have a subclass with more fields.
 
 Wrong types and impossible states do not throw an \`AeronError\`: they are programming errors (\`TypeError\`, \`AssertionError\`).`;
 
@@ -68,7 +68,7 @@ export function errorsPage(): string {
   return [
     INTRODUCTION,
     AERON_ERRORS,
-    markdownTable(['code', 'category', 'meaning', 'class'], codes.map(codeRow)),
+    markdownTable(['code', 'meaning'], codes.map(codeRow)),
     WARNINGS,
     conditionsTable(WARNING_CODES),
     '## State changes\n\nThese log messages have the level `info`.',
@@ -116,7 +116,8 @@ function conditionsTable(conditions: Readonly<Record<string, string>>): string {
 
 function codeRow(code: keyof typeof ERROR_CODES): readonly string[] {
   const { category, doc } = ERROR_CODES[code];
-  return [`\`${code}\``, category, doc, classText(CLASSES.find((each) => each.code === code))];
+  const categoryText = category === 'ERROR' ? '' : ` It is \`${category}\`.`;
+  return [`\`${code}\``, doc + categoryText + classText(CLASSES.find((each) => each.code === code))];
 }
 
 function classText(example: AeronError | undefined): string {
@@ -125,5 +126,6 @@ function classText(example: AeronError | undefined): string {
   }
   const common = Object.keys(new AeronError('AERON', ''));
   const own = Object.keys(example).filter((name) => !common.includes(name));
-  return `\`${example.name}\`${own.length === 0 ? '' : `: ${own.map((name) => `\`${name}\``).join(', ')}`}`;
+  const fields = own.length === 0 ? '' : `, with ${own.map((name) => `\`${name}\``).join(', ')}`;
+  return ` Class \`${example.name}\`${fields}.`;
 }

@@ -13,7 +13,7 @@ export function javaPage(): string {
 
 ${GENERATED}
 
-Search this page for a class or method name from Java Aeron 1.51, its logging agent 1.44, or Agrona. [Coming from Java](../guides/aeron/coming-from-java.md) has examples. These rules apply everywhere:
+Search this page for a class or method name from [Java Aeron](../interop.md#tested-versions), its logging agent, or Agrona. [Coming from Java](../guides/aeron/coming-from-java.md) has examples. These rules apply everywhere:
 
 - A class member that keeps its Java name is a method if it is shown with \`()\`. Otherwise it is a property or an option, such as \`publication.isConnected\`.
 - A method that blocks in Java returns a promise.

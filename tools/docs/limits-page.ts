@@ -28,7 +28,7 @@ Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID
 
 const QUOTAS = `## Quotas
 
-A quota is the part of a limit that one peer or caller may use. Three mechanisms enforce quotas, each with its own formula:
+A quota is the part of a limit that one peer or caller may use. There are three kinds:
 
 | class | what it limits | for whom | quota | replicated |
 | --- | --- | --- | --- | --- |
@@ -41,8 +41,7 @@ A quota is the part of a limit that one peer or caller may use. Three mechanisms
 const TYPED = `## Typed services
 
 All memory and storage that callers can consume counts against one of the following resources.
-One owner's quota is the limit of the resource, minus half of what all other owners use together.
-With a limit of 256 MiB, if one caller holds 100 MiB, another caller may hold 206 MiB.
+Under [the quota](#quotas), with a limit of 256 MiB, if one caller holds 100 MiB, another caller may hold 206 MiB.
 A resource whose owner is the service has one limit that all callers share. The slots of \`consumerMetrics\` are assigned to the consumers' owners round-robin.
 
 Each resource has the gauges \`aeron_service_used{name="…"}\` and \`aeron_service_limit{name="…"}\`. They show the values of the owner that is closest to its limit.

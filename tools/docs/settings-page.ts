@@ -21,10 +21,10 @@ const INTRODUCTION = `# Settings
 
 ${GENERATED}
 
-Most applications run with the defaults. The basic settings are those that you should review for production: directories, addresses, keys, health, memory, disks, retention and timeouts.
+Most applications run with the defaults. Review the basic settings for production.
 \`--help\` of a server shows its basic settings, and \`--help-all\` shows all settings. The advanced settings are in collapsed sections [further down](#client).
 
-Each property is also an environment variable, in upper case and with underscores: \`aeron.dir\` is \`AERON_DIR\`. The tables list the exceptions.
+Each property is also an environment variable, in upper case and with underscores: \`aeron.dir\` is \`AERON_DIR\`. The tables list the exceptions. A meaning ends with the allowed values in brackets, apart from the bounds of a 32-bit integer.
 
 ## Basic settings`;
 
@@ -137,7 +137,7 @@ export function settingsPage(): string {
   const described = new Map<string, string>();
   return [
     INTRODUCTION,
-    ...Object.entries(basicSettings()).flatMap(([title, rows]) => [`### ${title}`, settingsMarkdown(rows)]),
+    ...Object.entries(basicSettings()).flatMap(([title, rows]) => [`### ${title}`, tableOf(rows)]),
     RULES,
     ...PARTS.flatMap(({ title, text, tables }) => [
       `## ${title}`,
@@ -174,12 +174,28 @@ function folded({ title, rows }: SettingsGroup, part: string, described: Map<str
       const link = `[${place}](#${place.toLowerCase().replaceAll(' ', '-')})`;
       return `See ${link} for ${same.map(([key]) => `\`${key}\``).join(', ')}.`;
     });
-  const table = settingsMarkdown(Object.fromEntries(others));
+  const table = tableOf(Object.fromEntries(others));
   return [
     ...(effective.length > 0 ? [`### ${title}`] : []),
     ...elsewhere,
     ...(others.length > 0 ? [`<details><summary>Settings (${others.length})</summary>\n\n${table}\n\n</details>`] : []),
   ];
+}
+
+/** Most settings have no bounds, so those follow the meaning instead of taking a column. A meaning is not repeated. */
+function tableOf(rows: SettingRows): string {
+  const firstKeys = new Map<string, string>();
+  const lines = settingsMarkdown(rows)
+    .split('\n')
+    .slice(2)
+    .map((line) => {
+      const [key = '', property, value, bounds = '', meaning = ''] = line.slice(2, -2).split(' | ');
+      const first = firstKeys.getOrInsert(meaning, key);
+      const allowed = bounds.replace(/≥ -2147483648|≤ 2147483647/g, '').trim();
+      const text = first === key ? meaning : `As ${first}.`;
+      return `| ${key} | ${property} | ${value} | ${allowed === '' ? text : `${text} (${allowed})`} |`;
+    });
+  return [markdownTable(['option', 'property', 'default', 'meaning'], []), ...lines].join('\n');
 }
 
 function ignoredTable(): string {

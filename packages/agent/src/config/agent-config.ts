@@ -75,7 +75,7 @@ const powerOfTwoProblem = (value: number): string | undefined =>
 const enabledEventsSetting = (property: string, component: string) =>
   text({
     property,
-    doc: `Events of ${component} to log. Use \`all\`, or event names and ids separated by commas. For the driver, \`admin\` selects all events except those for network frames. Names are case-sensitive. Unknown events are reported and ignored.`,
+    doc: `Events of ${component} to log. Use \`all\`, or event names and ids separated by commas. In the driver, admin omits network frames. Names are case-sensitive. Unknown events are reported and ignored.`,
   });
 const disabledEventsSetting = (property: string, component: string) =>
   text({

@@ -44,7 +44,7 @@ export const controlSettings = settingsTable(
       property: 'aeron.archive.control.term.buffer.length',
       default: '64k',
       check: uriParameterCheck('termLength'),
-      doc: "Term length (buffer size) of the streams that carry the archive's responses. A value in the client's response channel URI takes precedence.",
+      doc: 'Term length of responses. A value in the response channel overrides it.',
     }),
     controlTermBufferSparse: boolean({
       property: 'aeron.archive.control.term.buffer.sparse',
@@ -54,19 +54,19 @@ export const controlSettings = settingsTable(
     controlMtuLength: size({
       property: 'aeron.archive.control.mtu.length',
       check: uriParameterCheck('mtu'),
-      doc: "MTU of the archive's responses. A value in the client's response channel URI takes precedence. Defaults to the media driver's MTU.",
+      doc: "MTU of the archive's responses. A value in the response channel overrides it. Defaults to the media driver's MTU.",
     }),
     peerMaxSessions: integer({
       property: 'aeron.archive.peer.max.sessions',
       default: 2048,
       min: 1,
-      doc: 'Maximum number of client connections (control sessions) per client key or address.',
+      doc: 'Maximum number of control sessions per client key or address.',
     }),
     allPeersMaxSessions: integer({
       property: 'aeron.archive.all.peers.max.sessions',
       default: 4096,
       min: 1,
-      doc: 'Maximum total number of client connections (control sessions). Local clients, and cluster members that authenticate with a key, can still connect above this limit.',
+      doc: 'Maximum total number of control sessions. Local clients and members with a key are exempt.',
     }),
     connectTimeoutNs: duration({
       property: 'aeron.archive.connect.timeout',
@@ -74,7 +74,7 @@ export const controlSettings = settingsTable(
       min: '1ms',
       doc:
         'Timeout for reaching a client when the archive accepts its connection, sends it a response, or starts a replay. ' +
-        'Replay tokens, which authorise a replay over a response channel, also expire after this time.',
+        'Replay tokens, for response channels, also expire after this time.',
     }),
     sessionLivenessCheckIntervalNs: duration({
       property: 'aeron.archive.session.liveness.check.interval',
@@ -89,12 +89,12 @@ export const controlSettings = settingsTable(
     }),
     recordingEventsChannel: text({
       property: 'aeron.archive.recording.events.channel',
-      doc: 'Channel on which the archive publishes recording start, progress and stop events.',
+      doc: 'Channel of recording events.',
     }),
     recordingEventsStreamId: integer({
       property: 'aeron.archive.recording.events.stream.id',
       default: 30,
-      doc: 'Stream id on which the archive publishes recording start, progress and stop events.',
+      doc: 'Stream id of recording events.',
     }),
     authenticatorSupplier: text({
       property: 'aeron.archive.authenticator.supplier',

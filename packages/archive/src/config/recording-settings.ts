@@ -45,7 +45,7 @@ export const recordingSettings = settingsTable(
       isBasic: true,
       min: 0,
       max: 2,
-      doc: 'Determines when data counts as recorded. With 0, it counts once it is written to the file. With 1, the data must also be synced to disk. With 2, the file metadata must be synced too. Unset: 1 for the recordings of a cluster, otherwise 0.',
+      doc: 'When data counts as recorded: once it is written (0), synced (1), or synced with its metadata (2). Unset: 1 for the recordings of a cluster, otherwise 0.',
     }),
     scrubBytesPerSecond: size({
       property: 'aeron.archive.scrub.rate',
@@ -97,9 +97,7 @@ export const recordingSettings = settingsTable(
     }),
     replayStallTimeoutNs: duration({
       property: 'aeron.archive.replay.stall.timeout',
-      doc:
-        'Timeout for a replay whose subscribers consume none of the pending data. The replay is then closed, so that a stuck application cannot ' +
-        'prevent old segments from being purged. Unset: no timeout.',
+      doc: 'Closes a replay whose subscribers read nothing for this long, so that it cannot block a purge. Unset: no timeout.',
     }),
     recordChecksum: text({
       property: 'aeron.archive.record.checksum',
@@ -139,7 +137,7 @@ export const retentionSettings = settingsTable(
     retentionMaxAgeNs: duration({
       property: 'aeron.archive.retention.max.age',
       isBasic: true,
-      doc: 'How long a segment file is kept after its last write, such as 7d. Older files are deleted. Unset: no limit.',
+      doc: 'Time after its last write at which a segment file is deleted, such as 7d. Unset: no limit.',
     }),
     retentionMaxBytes: size({
       property: 'aeron.archive.retention.max.bytes',
@@ -157,12 +155,12 @@ export const retentionSettings = settingsTable(
     }),
     retentionStreamIds: list({
       property: 'aeron.archive.retention.stream.ids',
-      doc: 'Streams to which the limits on age, total size and count apply. Recordings of other streams are neither deleted nor counted for these limits. Unset: all streams.',
+      doc: 'Streams to which the limits on age, total size and count apply. Others are neither deleted nor counted. Unset: all streams.',
     }),
     retentionDryRun: boolean({
       property: 'aeron.archive.retention.dry.run',
       default: false,
-      doc: 'Only log what retention would delete, without deleting anything.',
+      doc: 'Only log what retention would delete.',
     }),
   },
   'Retention',
@@ -178,11 +176,11 @@ export const directorySettings = settingsTable(
       property: 'aeron.archive.dir',
       isBasic: true,
       default: 'aeron-archive',
-      doc: 'Directory with the catalog and the recordings. It is created if it does not exist.',
+      doc: 'Directory with the catalog and the recordings. It is created if missing.',
     }),
     markFileDirectoryName: text({
       property: 'aeron.archive.mark.file.dir',
-      doc: 'Directory of the mark file, which shows that the archive is running and holds its error log. Unset: the archive directory.',
+      doc: 'Directory of the mark file, with the error log. Unset: the archive directory.',
     }),
     fileAccess: fileAccessSetting,
     deleteArchiveOnStart: boolean({
@@ -226,7 +224,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.archive.catalog.file.sync.level',
       min: 0,
       max: 2,
-      doc: 'Determines how changes to the catalog (the list of recordings) are synced to disk. It takes the same values as fileSyncLevel. It must not be lower than fileSyncLevel. Default: the value of fileSyncLevel.',
+      doc: 'Sync level of the catalog. Its default and its minimum is fileSyncLevel.',
     }),
     errorBufferLength: size({
       property: 'aeron.archive.error.buffer.length',

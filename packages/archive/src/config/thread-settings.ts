@@ -19,7 +19,7 @@ const cycleThresholdSetting = (agent: string) =>
   duration({
     property: `aeron.archive.${agent}.cycle.threshold`,
     default: '100ms',
-    doc: `Time that one iteration of the archive ${agent}'s work loop may take before it is counted as a stall.`,
+    doc: `Time that one iteration of the archive ${agent}'s loop may take without counting as a stall.`,
   });
 
 export const threadSettings = settingsTable(
@@ -27,9 +27,7 @@ export const threadSettings = settingsTable(
     threadingMode: choice(ARCHIVE_THREADING_MODES, {
       property: 'aeron.archive.threading.mode',
       default: 'DEDICATED',
-      doc:
-        'Determines which threads the archive uses. DEDICATED runs the conductor, the recorder and the replayer in one thread each. SHARED runs all three in one thread. INVOKER starts no threads, so ' +
-        'the application must run the archive by calling its invoker in a loop.',
+      doc: 'DEDICATED gives the conductor, recorder and replayer a thread each. SHARED runs all three in one thread. With INVOKER, the application calls the invoker in a loop instead.',
     }),
     threadNaming: choice(['classic', 'new'], {
       property: 'aeron.thread.naming',

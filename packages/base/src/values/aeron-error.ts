@@ -12,7 +12,7 @@ const fatal = (doc: string) => ({ category: 'FATAL', doc }) as const;
 
 /** One row per code: its default category and its meaning. */
 export const ERROR_CODES = {
-  AERON: error('An operation failed or was rejected. The message gives the reason.'),
+  AERON: error('An operation failed or was rejected.'),
   CONFIGURATION: error('A setting is missing, malformed, out of range, or conflicts with another setting.'),
   REGISTRATION: error('The driver rejected a command. `errorCode` gives the reason.'),
   DRIVER_TIMEOUT: fatal('No media driver is running, or the driver did not respond in time.'),
@@ -35,7 +35,7 @@ export const ERROR_CODES = {
   ARCHIVE_DISCONNECTED: error(
     'The connection to the archive was lost. It is unknown whether the request was executed.',
   ),
-  CLUSTER: error('A cluster rejected a request, or a cluster component failed. The message gives the reason.'),
+  CLUSTER: error('A cluster rejected a request, or a cluster component failed.'),
   CLUSTER_RESTART: error(
     "A cluster member stopped in order to rebuild its state. This code appears in the `cause` of the member's error. Restart the member's consensus module with new service instances.",
   ),
@@ -82,13 +82,9 @@ export const ERROR_CODES = {
   ACTIVE_MARK_FILE: error(
     'Another process is using the directory of this archive, cluster member or clustered service.',
   ),
-  CNC_NOT_READY: error(
-    'The command-and-control file, through which clients reach the media driver, does not exist, or the driver is still creating it.',
-  ),
+  CNC_NOT_READY: error('The CnC file does not exist, or the driver is still creating it.'),
   CNC_VERSION: error('The command-and-control file was written by an incompatible version of the media driver.'),
-  CNC_CORRUPT: error(
-    'The command-and-control file of the media driver is truncated, or its header contains invalid lengths.',
-  ),
+  CNC_CORRUPT: error('The CnC file is truncated, or its header contains invalid lengths.'),
   LOG_BUFFER_CORRUPT: error('A log buffer file is truncated or has invalid metadata.'),
   STORAGE_SPACE: error('The file system is full, or a memory limit is reached.'),
   FILE_ACCESS: error('A file or directory is missing, or access is denied.'),
@@ -107,7 +103,7 @@ export const ERROR_CODES = {
   ),
   CLOSED: error('The object, or the client that owns it, is closed.'),
   REENTRANT_CALL: error('A client was called from within one of its callbacks.'),
-  TERMINATED: fatal('A background task (agent) of a component terminated itself. The message gives the reason.'),
+  TERMINATED: fatal('A background task (agent) of a component terminated itself.'),
   BROADCAST_LAPPED: fatal(
     'The client fell behind, so messages from the driver were overwritten before the client read them.',
   ),

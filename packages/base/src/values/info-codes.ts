@@ -8,13 +8,12 @@ import { widenStrings } from './widen-strings.ts';
  */
 export const INFO_CODES = /* @__PURE__ */ widenStrings({
   // Logged by any component.
-  STARTED: "A component started. The message gives the component's version, addresses and directories.",
-  STOPPING: 'A process or a member began a graceful shutdown. The message gives the reason.',
+  STARTED: 'A component started. The message gives its version, addresses and directories.',
+  STOPPING: 'A process or a member began a graceful shutdown.',
   STOPPED: 'A component stopped. If it stopped because of a failure, the error is logged before this message.',
   SETTINGS: 'The settings were printed on request, or a setting has an effect that may be unexpected.',
   PREVIOUS_RUN: 'At startup, a component found state from the previous run in its directory.',
-  WAITING:
-    'A component is waiting, as is normal during startup or shutdown. The message says what the component is waiting for.',
+  WAITING: 'A component is waiting, as is normal during startup or shutdown. The message says what for.',
   PROBLEM_RESOLVED:
     'A problem was resolved. `problem` is the code that reported it, and `durationMs` is how long it lasted.',
 
@@ -59,6 +58,6 @@ export const INFO_CODES = /* @__PURE__ */ widenStrings({
     'A service is applying log entries that a different patch version of the service wrote, as happens in a rolling upgrade or a rollback.',
   FEATURE_LEVEL: 'The feature level (the version of the built-in behaviour) of a typed service was raised.',
   PERMISSIONS_CHANGED:
-    'A caller granted or revoked permissions, changed who may access a topic, or removed another caller. This message is logged again whenever the cluster log is replayed.',
-  TOPIC_DELETED: 'A caller deleted a topic. This message is logged again whenever the cluster log is replayed.',
+    'A caller granted or revoked permissions, changed who may access a topic, or removed another caller. Each replay logs it again.',
+  TOPIC_DELETED: 'A caller deleted a topic. Each replay logs it again.',
 });

@@ -21,8 +21,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   LIMIT_REACHED: 'A peer exceeded a resource limit. The message names the limit, the peer and the setting.',
 
   // Reported by any component at startup or shutdown.
-  SETTING_NOT_APPLIED:
-    'A setting or a default has no effect, or was replaced by another value. The message gives the reason.',
+  SETTING_NOT_APPLIED: 'A setting or a default has no effect, or was replaced by another value.',
   THREAD_MODULE_MISSING:
     "The script of a worker thread is missing from the application bundle, so that thread's work runs in the application's event loop instead.",
   DIRECTORY_EXISTS: 'The driver directory already existed at startup, and `aeron.dir.warn.if.exists` is set.',
@@ -40,8 +39,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   // Reported by the media driver.
   LARGE_DATAGRAMS_DROPPED:
     'A stream is stalled, because the network seems to drop its large datagrams while small ones arrive. Lower the `mtu` of the channel, or fix the network path.',
-  SUBSCRIBER_BLOCKING:
-    'A subscriber is holding up its publisher. It has read no messages for 30 s, and unread data fills at least three quarters of its flow control window.',
+  SUBSCRIBER_BLOCKING: 'A subscriber has read nothing for 30 s, and unread data fills three quarters of its window.',
   MULTICAST_INTERFACE: 'The interface of a multicast channel became unavailable, or is available again.',
   IMAGE_REJECTED: 'A receiver rejected a stream from this driver.',
   NAME_UNRESOLVED: 'The latest lookup of a host name failed.',
@@ -49,8 +47,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   SEND_FAILED: 'The operating system failed to send a datagram.',
 
   // Transport security.
-  SECURITY:
-    'Transport security rejected a peer or a channel, or a key file has a problem. The message says what to do.',
+  SECURITY: 'Transport security rejected a peer or a channel, or a key file has a problem.',
   SECURITY_PLAINTEXT_PEER: 'An unencrypted datagram arrived on a secure channel.',
   SECURITY_ENCRYPTED_PEER: 'An encrypted datagram arrived on a channel without security.',
   SECURITY_KEY_MISMATCH:
@@ -106,8 +103,8 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   DEV_NODE_FAILED: 'A node of a development cluster was killed, or exited with an error.',
   MEMBER_FAILING: 'This member keeps throwing errors and is making no progress.',
   CLUSTER_CLOCK:
-    "A member's wall clock is skewed, or its messages arrive seconds late. Check time synchronisation on that machine. If its clock is correct, the time in the cluster log is still ahead of real time because of an earlier clock error. This warning is also logged when the time in the log jumps ahead by more than a day, which is harmless if the cluster was down for that long.",
-  CLUSTER_ELECTION: 'A member started an election. The message gives the reason. Investigate if this happens often.',
+    "A member's wall clock is skewed, or its messages arrive seconds late. If its clock is correct, cluster time is still ahead after an earlier clock error. Or cluster time jumped by more than a day, which is harmless after such a downtime.",
+  CLUSTER_ELECTION: 'A member started an election. Investigate if this happens often.',
   MEMBER_UNREACHABLE:
     'The leader cannot reach the member `peerId`, and that member did not shut down gracefully within the last minute.',
   LONG_PAUSE: 'A member or a service paused for 1 s or more. The message gives the measured causes.',
@@ -133,7 +130,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
     'A service exceeded the timeout for processing one log entry. The service may still finish that entry.',
   SERVICE_LAGGING: 'A service has not applied entries that were committed seconds ago.',
   SNAPSHOT_VERSION_OVERRIDDEN:
-    'A member is loading a snapshot or replaying a log, although that data requires a newer service version. The setting `aeron.cluster.accept.snapshot.version` overrides the version check.',
+    'A member loads data that requires a newer service version, because `aeron.cluster.accept.snapshot.version` allows it.',
   SERVICE_VERSION_MISMATCH:
     'A service is applying entries that a different version of the service appended. This is logged as a warning only if the major or minor version differs.',
   SERVICE_UNKNOWN_SESSION: 'The log contains a close event for a session that is not open in the service.',

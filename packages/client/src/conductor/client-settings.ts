@@ -52,7 +52,7 @@ export const clientSettings = settingsTable(
     keepAliveIntervalNs: duration({
       default: '500ms',
       min: '1ms',
-      doc: 'Interval at which the client writes its heartbeat and checks the driver’s heartbeat.',
+      doc: 'How often the client writes its heartbeat and checks the driver’s heartbeat.',
     }),
     resourceLingerDurationNs: duration({
       property: 'aeron.client.resource.linger.duration',

@@ -48,7 +48,7 @@ export const clusterClientSettings = settingsTable(
       property: 'aeron.cluster.reply.endpoints',
       check: endpointsProblem,
       doc:
-        'Lets responses reach a client behind NAT or a firewall. Lists the endpoints from which the members respond, with the same ids as `ingressEndpoints`. The client first sends a datagram to each of these reply endpoints, which opens the path for the responses. ' +
+        'For a client behind NAT or a firewall: the endpoints from which the members respond, with the same ids as `ingressEndpoints`. A datagram to each opens the path. ' +
         'A member without a reply endpoint sends to `egressChannel`. `connect` derives the reply endpoints from `members`, unless `egressChannel` is set.',
     }),
     egressStreamId: integer({

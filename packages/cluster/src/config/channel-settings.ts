@@ -8,15 +8,14 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.members',
       isBasic: true,
       doc:
-        'The members that bootstrap the cluster, separated by `|`. Keep the list the same on all members, because a member contacts the others at these addresses, ' +
-        'and rejects a peer with a different list. After a membership change, a member uses only its own entry from this list. Each entry has the form ' +
-        '`id,ingress,consensus,log,catchup,archive`, where each field after the id is a host:port endpoint. An archive response endpoint and an egress response ' +
+        'The members that bootstrap the cluster, separated by `|`. A member rejects a peer with a different list. After a membership change, a member uses only its own entry from this list. Each entry has the form ' +
+        '`id,ingress,consensus,log,catchup,archive`, with host:port endpoints. An archive response endpoint and an egress response ' +
         'endpoint may follow.',
     }),
     membersCheck: choice(['endpoints', 'ids'], {
       property: 'aeron.cluster.members.check',
       default: 'endpoints',
-      doc: 'Determines how strictly this member compares its member list with those of its peers. With `endpoints`, the ids and the consensus endpoints must match. With `ids`, only the ids must match. Two members compare only ids if either of them sets `ids`. Use `ids` while you change the address of a Java member. A leader that sets `ids` rejects membership changes.',
+      doc: 'How strictly this member compares its member list with those of its peers. With `endpoints`, the ids and the consensus endpoints must match. With `ids`, only the ids must match. Two members compare only ids if either of them sets `ids`. Use `ids` while you change the address of a Java member. A leader that sets `ids` rejects membership changes.',
     }),
     memberEndpoints: text({
       property: 'aeron.cluster.member.endpoints',
@@ -27,7 +26,7 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.join',
       isBasic: true,
       default: '',
-      doc: 'Lets a new member join a running cluster. Lists the ingress (client-facing) endpoints of one or more existing members. A member with an empty directory sends a join request to these endpoints, and receives its id from the cluster.',
+      doc: 'Ingress endpoints of existing members, through which a member with an empty directory joins a running cluster, and gets its id.',
     }),
     isStandby: boolean({
       property: 'aeron.cluster.standby',
@@ -130,7 +129,7 @@ export const channelSettings = settingsTable(
     snapshotChannel: text({
       property: 'aeron.cluster.snapshot.channel',
       default: 'aeron:ipc?alias=snapshot',
-      doc: 'Channel on which the consensus module writes its snapshots to the archive. If it has no term length, a term length is chosen to fit the snapshot.',
+      doc: 'Channel on which the consensus module writes its snapshots to the archive. Without a term length, one is chosen to fit.',
     }),
     snapshotStreamId: integer({
       property: 'aeron.cluster.snapshot.stream.id',

@@ -37,11 +37,11 @@ export const directorySettings = settingsTable(
       property: 'aeron.cluster.dir',
       isBasic: true,
       default: 'aeron-cluster',
-      doc: "Directory for the member's persistent consensus state, such as its votes. It must survive restarts. It is created if it does not exist.",
+      doc: "Directory for the member's persistent consensus state, such as its votes. It must survive restarts. It is created if missing.",
     }),
     markFileDirectoryName: text({
       property: 'aeron.cluster.mark.file.dir',
-      doc: 'Directory of the mark file, which shows that the member is running and holds its error log. Unset: the cluster directory.',
+      doc: 'Directory of the mark file, with the error log. Unset: the cluster directory.',
     }),
     servicesDirectoryName: text({
       property: 'aeron.cluster.services.dir',
@@ -52,8 +52,8 @@ export const directorySettings = settingsTable(
       isBasic: true,
       default: '0',
       doc:
-        'Free disk space that each member reserves. Unless a majority of members has this much free space, the cluster rejects client messages, although a typed service still allows reads, acknowledgements and deletions. If the free space of the leader falls below this value, it transfers leadership to a follower that has enough. When free space falls below twice this value, a member logs a warning, and takes a snapshot if retention is enabled. ' +
-        "0: no reserve. If `aeron-cluster` runs the archive too, the default is the archive's low storage threshold plus four segment files. If you choose your own value, include room for a snapshot.",
+        'Free disk space that each member reserves. Unless a majority has it, the cluster rejects client messages, although a typed service still allows reads, acknowledgements and deletions. A leader without it transfers leadership to a follower that has it. Below twice this value, a member warns, and takes a snapshot if retention is enabled. ' +
+        "0: no reserve. If `aeron-cluster` runs the archive too, the default is the archive's low storage threshold plus four segment files. Your own value must include room for a snapshot.",
     }),
     storageDirectoryName: text({
       property: 'aeron.cluster.storage.dir',
@@ -61,7 +61,7 @@ export const directorySettings = settingsTable(
     }),
     deleteClusterOnStart: boolean({
       default: false,
-      doc: "Delete the cluster directory when the member starts. A member that loses its stored votes can break the cluster's consistency, so use this only in tests.",
+      doc: 'Delete the cluster directory when the member starts. Use it only in tests, because lost votes can break consistency.',
     }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
@@ -91,12 +91,12 @@ export const directorySettings = settingsTable(
     }),
     extensionModule: text({
       property: 'aeron.cluster.consensus.module.extension',
-      doc: 'Runs your own code inside the consensus module, instead of services. The value is the URL, path or package name of a module whose export `createExtension` returns a ConsensusModuleExtension.',
+      doc: 'Runs your own code inside the consensus module, instead of services. It names a module (URL, path or package) whose export `createExtension` returns a ConsensusModuleExtension.',
     }),
     appVersion: semanticVersion({
       property: 'aeron.cluster.app.version',
       default: '0.0.1',
-      doc: "Version of the services, such as 1.0.1. Java Aeron's numeric form, major * 65536 + minor * 256 + patch, is also accepted. Raise the patch version with each release. Raise the minor version when the same log entries produce different results than before. Raise the major version when old snapshots cannot be read.",
+      doc: "Version of the services, such as 1.0.1. Java Aeron's numeric form, major * 65536 + minor * 256 + patch, is also accepted. Raise the patch with each release, the minor when old log entries give other results, and the major when old snapshots cannot be read.",
     }),
     isAppVersionStrict: boolean({
       property: 'aeron.cluster.app.version.strict',
@@ -114,7 +114,7 @@ export const directorySettings = settingsTable(
     }),
     appVersionValidatorModule: text({
       property: 'aeron.cluster.app.version.validator',
-      doc: 'Decides which app versions are compatible with each other. The value is the URL, path or package name of a module whose export `createAppVersionValidator` returns an AppVersionValidator. Unset: major versions must be equal.',
+      doc: 'Decides which app versions are compatible with each other. It names a module (URL, path or package) whose export `createAppVersionValidator` returns an AppVersionValidator. Unset: major versions must be equal.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',

@@ -21,7 +21,7 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.bootstrap.delay',
       default: '1s',
       min: '1s',
-      doc: 'Guards against starting a second cluster by mistake. A member waits this long, in case an existing cluster that lists its address contacts it. Only after this wait does it bootstrap a new cluster, start a new incarnation (as after a restore), or lead as the only voter.',
+      doc: 'How long a member waits for an existing cluster to contact it, before it bootstraps, starts a new incarnation, or leads as the only voter.',
     }),
     electionTimeoutNs: duration({
       property: 'aeron.cluster.election.timeout',
@@ -33,7 +33,7 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.election.status.interval',
       default: '100ms',
       min: '1ms',
-      doc: 'Interval at which members exchange their log positions while there is no leader.',
+      doc: 'How often members exchange their log positions while there is no leader.',
     }),
     leaderHeartbeatTimeoutNs: duration({
       property: 'aeron.cluster.leader.heartbeat.timeout',
@@ -58,7 +58,7 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.service.stall.timeout',
       debugFactor: 1,
       default: '30s',
-      doc: 'How long a service on the leader may stall without reading committed entries. After this time, the member stops so that another member can lead. The timeout does not apply during a snapshot. 0: no timeout.',
+      doc: 'The leader stops if its service reads no committed entry for this long, except during a snapshot. 0: no timeout.',
     }),
     serviceJoinTimeoutNs: duration({
       default: '60s',
@@ -88,25 +88,25 @@ export const operatingSettings = settingsTable(
       property: 'aeron.cluster.snapshot.log.bytes',
       isBasic: true,
       default: '0',
-      doc: 'The leader takes a snapshot once the log has grown by this many bytes since the last one. 0: never. The default is 128m with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
+      doc: 'The leader takes a snapshot once the log has grown by this many bytes since the last one. 0: never. The default is 128m with `serve`, and with `aeron-cluster node` if it runs all services and they support snapshots.',
     }),
     snapshotIntervalNs: duration({
       property: 'aeron.cluster.snapshot.interval',
       isBasic: true,
       default: '0',
-      doc: 'The leader takes a snapshot once the last one is this old, if the log has grown. 0: never. The default is one hour with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
+      doc: 'The leader takes a snapshot once the last one is this old, if the log has grown. 0: never. The default is one hour with `serve`, and with `aeron-cluster node` if it runs all services and they support snapshots.',
     }),
     snapshotReplayTimeNs: duration({
       property: 'aeron.cluster.snapshot.replay.time',
       default: '0',
-      doc: 'Limits the time needed to replay the log after a restart. The leader takes a snapshot once it has spent this much time applying the log since the last snapshot. The effective threshold is the maximum of this value and three times the duration of the last snapshot. Only the time spent in Node.js services counts. 0: never. The default is 4s with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
+      doc: 'Limits the replay after a restart. The leader takes a snapshot once applying the log has taken this long, and three times as long as the last snapshot. Only the time spent in Node.js services counts. 0: never. The default is 4s with `serve`, and with `aeron-cluster node` if it runs all services and they support snapshots.',
     }),
     retentionSnapshotCount: integer({
       property: 'aeron.cluster.retention.snapshots',
       isBasic: true,
       default: 0,
       min: 0,
-      doc: 'Number of snapshot sets to retain (a set is one snapshot of the consensus module and of each service). Once that many exist, older sets and the log before the oldest retained set are deleted. Up to twice as many are retained while a member is catching up. 0: nothing is deleted. The default is 2 with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
+      doc: 'Number of snapshot sets to retain. Older sets, and the log before the oldest retained set, are deleted. Up to twice as many are retained while a member is catching up. 0: nothing is deleted. The default is 2 with `serve`, and with `aeron-cluster node` if it runs all services and they support snapshots.',
     }),
     retentionIntervalNs: duration({
       property: 'aeron.cluster.retention.interval',
@@ -130,12 +130,12 @@ export const standbySettings = settingsTable(
     acceptStandbySnapshots: boolean({
       property: 'aeron.cluster.accept.standby.snapshots',
       default: false,
-      doc: "Whether this member uses the snapshots that standby nodes take and announce. If true, this member copies the newest announced snapshots at startup and on an operator's request.",
+      doc: "Whether this member copies the newest snapshots that standby nodes announce, at startup and on an operator's request.",
     }),
     standbySnapshotNotificationProcessingDelayNs: duration({
       property: 'aeron.cluster.standby.snapshot.notification.processing.delay',
       default: '0',
-      doc: "How long a member waits before it adds a standby's snapshot to its recording log (its list of log and snapshot recordings). The delay starts when the log position of the snapshot is committed.",
+      doc: "How long a member waits before it adds a standby's snapshot to its recording log. The delay starts when the log position of the snapshot is committed.",
     }),
   },
   'Standby snapshots',

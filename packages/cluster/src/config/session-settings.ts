@@ -22,7 +22,7 @@ export const sessionSettings = settingsTable(
       isBasic: true,
       default: 1200,
       min: 1,
-      doc: "Maximum number of concurrent client sessions. Java Aeron's default is 10.",
+      doc: 'Maximum number of concurrent client sessions.',
     }),
     peerMaxSessions: integer({
       property: 'aeron.cluster.peer.max.sessions',
@@ -47,20 +47,20 @@ export const sessionSettings = settingsTable(
       property: 'aeron.cluster.ingress.fragment.limit',
       default: 250,
       min: 1,
-      doc: "Maximum number of client message fragments that the leader reads in one iteration of its work loop. A fragmented message counts as two fragments, and a batch of small messages as one. Java Aeron's default is 50.",
+      doc: "Maximum number of client message fragments that the leader reads in one duty cycle. A fragmented message counts as two fragments, and a batch of small messages as one. Java Aeron's default is 50.",
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
       default: 1000,
       min: 1,
-      doc: "Maximum number of log fragments that a member reads in one iteration of its work loop. A fragmented entry counts as two fragments, and a batch of small entries as one. Java Aeron's default is 50.",
+      doc: "Maximum number of log fragments that a member reads in one duty cycle. A fragmented entry counts as two fragments, and a batch of small entries as one. Java Aeron's default is 50.",
     }),
     trustNetwork: trustNetworkSetting,
     authenticatorSupplier: text({
       property: 'aeron.cluster.authenticator.supplier',
       default: 'io.aeron.security.DefaultAuthenticatorSupplier',
       doc:
-        'Authenticates clients. The value is the URL or package name of a module whose export `createAuthenticator` returns an ' +
+        'Authenticates clients. It names a module (URL or package) whose export `createAuthenticator` returns an ' +
         'Authenticator. The default accepts all clients.',
     }),
     authorisationServiceSupplier: text({
@@ -119,12 +119,12 @@ export const sessionSettings = settingsTable(
     cycleThresholdNs: duration({
       property: 'aeron.cluster.cycle.threshold',
       default: '100ms',
-      doc: 'Threshold for counting slow duty cycles. A counter is incremented whenever one iteration of the consensus module work loop takes longer than this.',
+      doc: 'A longer duty cycle of the consensus module counts as slow.',
     }),
     totalSnapshotDurationThresholdNs: duration({
       property: 'aeron.cluster.total.snapshot.threshold',
       default: '1s',
-      doc: 'Threshold for counting slow snapshots. A counter is incremented whenever the consensus module and the services together take longer than this to take a snapshot.',
+      doc: 'A longer snapshot of the module and all services counts as slow.',
     }),
   },
   'Clients and timers',

@@ -75,7 +75,7 @@ const identitySettings = settingsTable(
     }),
     markFileDirectoryName: text({
       property: 'aeron.cluster.mark.file.dir',
-      doc: 'Directory of the mark file, which shows that the service is running and holds its error log. Defaults to the cluster directory.',
+      doc: 'Directory of the mark file, with the error log. Defaults to the cluster directory.',
     }),
     errorBufferLength: size({
       property: 'aeron.cluster.service.error.buffer.length',
@@ -99,7 +99,7 @@ const serviceChannelSettings = settingsTable(
     snapshotChannel: text({
       property: 'aeron.cluster.snapshot.channel',
       default: 'aeron:ipc?alias=snapshot',
-      doc: 'Channel on which the service writes its snapshots to the archive. If the URI sets no term length (buffer size) and the size of the largest snapshot message is known, the term length is chosen to fit that message.',
+      doc: 'Channel on which the service writes its snapshots to the archive. Without a term length, one is chosen to fit the largest message, if that is known.',
     }),
     snapshotStreamId: integer({
       property: 'aeron.cluster.snapshot.stream.id',
@@ -123,7 +123,7 @@ const executionSettings = settingsTable(
       property: 'aeron.cluster.service.egress.queue.bytes',
       default: '16m',
       min: '1k',
-      doc: 'Maximum memory for messages queued for a slow client, including 352 bytes of overhead per message. Above this limit, the session is closed. The limit for all sessions of one caller is four times this value. The limit for all callers together is twice this value or 1/8 of the heap, whichever is larger.',
+      doc: 'Maximum memory for messages queued for a slow client, including 352 bytes of overhead per message. Above this limit, the session is closed. One caller may use four times as much, and all together twice as much or 1/8 of the heap, whichever is larger.',
     }),
     checksDivergence: boolean({
       property: 'aeron.cluster.service.divergence.check',
@@ -133,25 +133,25 @@ const executionSettings = settingsTable(
     skipPositions: list({
       property: 'aeron.cluster.service.skip.positions',
       default: '',
-      doc: 'Makes the service skip log entries on which it hangs. List the log positions of those entries, separated by commas. Set the same value on all members.',
+      doc: 'Comma-separated log positions of entries to skip, because the service hangs on them. Set the same value on all members.',
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
       default: 1000,
       min: 1,
-      doc: "Maximum number of log entries that the service reads in one iteration of its work loop. An entry that is split into fragments counts as two. Java Aeron's default is 50.",
+      doc: "Maximum number of log entries that the service reads in one duty cycle. An entry that is split into fragments counts as two. Java Aeron's default is 50.",
     }),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the service'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
     cycleThresholdNs: duration({
       property: 'aeron.cluster.service.cycle.threshold',
       default: '100ms',
-      doc: 'Threshold for a slow iteration (duty cycle) of the work loop of the service. Each longer iteration increments a counter.',
+      doc: 'A longer duty cycle of the service counts as slow.',
     }),
     snapshotDurationThresholdNs: duration({
       property: 'aeron.cluster.service.snapshot.threshold',
       default: '1s',
-      doc: 'Threshold for a slow snapshot. Each snapshot that takes longer increments a counter.',
+      doc: 'A longer snapshot counts as slow.',
     }),
   },
   'Service execution',

@@ -118,7 +118,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     key: 'empty',
     owner: 'driver',
     kind: 'gauge',
-    doc: 'Number of other drivers known to the name resolver.',
+    doc: 'Other drivers known to the name resolver.',
   },
   RESOLVER_CACHE_ENTRIES: {
     typeId: 16,
@@ -126,7 +126,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     key: 'empty',
     owner: 'driver',
     kind: 'gauge',
-    doc: 'Number of names in the cache of the name resolver.',
+    doc: 'Names in the cache of the name resolver.',
   },
   FLOW_CONTROL_RECEIVERS: {
     typeId: 17,
@@ -134,19 +134,11 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     key: 'stream',
     owner: 'driver',
     kind: 'gauge',
-    doc: 'Number of receivers tracked by flow control.',
+    doc: 'Receivers tracked by flow control.',
   },
   MDC_DESTINATIONS: channel(18, 'mdc-num-dest', 'Number of destinations of a channel.'),
-  SENDER_NAKS_RECEIVED: countRow(
-    19,
-    'snd-naks-received',
-    'Number of retransmission requests (NAKs) received by a publication.',
-  ),
-  RECEIVER_NAKS_SENT: countRow(
-    20,
-    'rcv-naks-sent',
-    'Number of retransmission requests (NAKs) sent for one incoming stream.',
-  ),
+  SENDER_NAKS_RECEIVED: countRow(19, 'snd-naks-received', 'Number of NAKs received by a publication.'),
+  RECEIVER_NAKS_SENT: countRow(20, 'rcv-naks-sent', 'Number of NAKs sent for one incoming stream.'),
   RESOLVER_BOOTSTRAP_NEIGHBOR: {
     typeId: 21,
     label: 'Bootstrap neighbor',
@@ -158,12 +150,12 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
   LOG_MEMORY: positionRow(
     10_002,
     'log-mem',
-    'Memory used by the log buffer of one outgoing or incoming stream. Updated periodically. Java Aeron has no such counter.',
+    'Memory used by the log buffer of one outgoing or incoming stream. Updated periodically.',
   ),
   PLACEHOLDER_POSITION: positionRow(
     10_003,
     'placeholder-pos',
-    'Position at which a subscription with placeholder=true joined. Java Aeron has no such counter.',
+    'Position at which a subscription with placeholder=true joined.',
   ),
   PATH_RATE: channel(
     10_004,

@@ -48,14 +48,14 @@ export const LIMITS = {
     owner: 'driver',
     resource: 'bytes per term',
     perPeer: { setting: 'aeron.driver.peer.max.term.length' },
-    doc: 'The stream is rejected. If it is an incoming stream, its publisher receives an error with the reason.',
+    doc: 'The stream is rejected, and a remote publisher gets the reason.',
   },
   STREAMS: {
     owner: 'driver',
     resource: 'streams',
     perPeer: { setting: 'aeron.driver.peer.max.streams', fallback: '4096' },
     allPeers: { setting: 'aeron.driver.all.peers.max.streams', fallback: '8192' },
-    doc: 'The stream is rejected. If it is an incoming stream, its publisher receives an error. The limit covers the streams that a peer sends, and the reply and replay streams that it requested, until their log buffers are deleted. A stream counts once per 16 MiB of term length.',
+    doc: 'The stream is rejected, and a remote publisher gets an error. The limit covers the streams that a peer sends, and the reply and replay streams that it requested, until their log buffers are deleted. A stream counts once per 16 MiB of term length.',
   },
   INGRESS_IMAGES: {
     owner: 'driver',
@@ -64,7 +64,7 @@ export const LIMITS = {
       setting: 'aeron.cluster.peer.max.sessions',
       fallback: 'for ingress, the larger of 200 and twice the following setting,',
     },
-    doc: 'The stream is rejected, and its publisher receives an error frame. A stream counts once per 16 MiB of term length. The limit applies only to subscriptions with the channel parameter `peer-images`, which a cluster sets for client requests. The limit does not apply to 127.0.0.1 and ::1.',
+    doc: 'The stream is rejected, and its publisher receives an error frame. A stream counts once per 16 MiB of term length. The limit applies only to subscriptions with the channel parameter `peer-images`, which a cluster sets for client requests. 127.0.0.1 and ::1 are exempt.',
   },
   MEMORY: {
     owner: 'driver',
@@ -107,7 +107,7 @@ export const LIMITS = {
     owner: 'driver',
     resource: 'feedback bytes per received byte',
     perPeer: 3,
-    doc: "The driver holds back status messages and retransmission requests (NAKs) to a sender until the sender's address is verified. A response to a handshake or a round-trip measurement verifies it.",
+    doc: "The driver holds back status messages and NAKs to a sender until the sender's address is verified. A response to a handshake or a round-trip measurement verifies it.",
   },
   UNSOLICITED_SETUPS: {
     owner: 'driver',
@@ -129,7 +129,7 @@ export const LIMITS = {
     perPeer: 20,
     allPeers: 200,
     periodMs: 10_000,
-    doc: 'Further stream rejections only increment a counter. The driver does not report them to the publisher, and does not write them to the error log.',
+    doc: 'Further rejections are only counted, and reach neither the publisher nor the error log.',
   },
   CONTROL_SESSIONS: {
     owner: 'archive',
@@ -172,7 +172,7 @@ export const LIMITS = {
     resource: 'bytes of incomplete requests',
     perPeer: 1024 * 1024,
     allPeers: 32 * 1024 * 1024,
-    doc: "The peer's requests are assembled one at a time. If a request is too large for the term length of its stream, the archive closes that stream. At the limit for all peers, the archive picks the peer that uses the most memory, and closes that peer's stream with the largest buffer.",
+    doc: "The peer's requests are assembled one at a time. If a request is too large for the term length of its stream, the archive closes that stream. At the limit for all peers, the peer that uses the most loses its largest stream.",
   },
   POSITION_WAITS: {
     owner: 'archive',
@@ -215,14 +215,14 @@ export const LIMITS = {
     resource: 'bytes of incomplete messages',
     perPeer: 32 * 1024 * 1024,
     allPeers: { fallback: '1/4 of the heap or 64m, whichever is larger' },
-    doc: "The peer's messages are assembled one at a time. If a message is too large for the term length of its stream, the member closes that stream. At the limit for all peers, the member picks the peer that uses the most memory, and closes that peer's stream with the largest buffer.",
+    doc: "The peer's messages are assembled one at a time. If a message is too large for the term length of its stream, the member closes that stream. At the limit for all peers, the peer that uses the most loses its largest stream.",
   },
   CONSENSUS_ASSEMBLY: {
     owner: 'module',
     resource: 'bytes of incomplete consensus messages',
     perPeer: 1024 * 1024,
     allPeers: 32 * 1024 * 1024,
-    doc: "The peer's consensus messages are assembled one at a time. At the limit for all peers, the member picks the peer that uses the most memory, and closes that peer's stream with the largest buffer. This limit matters because any host can send to the consensus channel unless the members authenticate peers by key.",
+    doc: "The peer's consensus messages are assembled one at a time. At the limit for all peers, the peer that uses the most loses its largest stream. Without keys, any host can send to this channel.",
   },
   MODULE_WARNINGS: {
     owner: 'module',

@@ -13,7 +13,7 @@ export const SUBJECT_COUNTERS = {
     key: 'stream',
     owner: 'client',
     kind: 'gauge',
-    doc: 'Number of subscribers that are connected to a subject publisher.',
+    doc: 'Subscribers that are connected to a subject publisher.',
   },
   SUBJECT_SUBSCRIPTIONS: {
     typeId: 10_042,
@@ -22,7 +22,7 @@ export const SUBJECT_COUNTERS = {
     key: 'stream',
     owner: 'client',
     kind: 'gauge',
-    doc: 'Number of subscriptions that a subject publisher serves.',
+    doc: 'Subscriptions that a subject publisher serves.',
   },
   SUBJECT_QUEUED: {
     typeId: 10_043,
@@ -41,7 +41,7 @@ export const SUBJECT_COUNTERS = {
     key: 'stream',
     owner: 'client',
     kind: 'gauge',
-    doc: 'Number of subjects whose last value a publisher keeps.',
+    doc: 'Subjects whose last value a publisher keeps.',
   },
   SUBJECT_SKIPPED_MESSAGES: {
     typeId: 10_045,
@@ -50,7 +50,7 @@ export const SUBJECT_COUNTERS = {
     key: 'stream',
     owner: 'client',
     kind: 'count',
-    doc: 'Number of values that a subject publisher replaced by a newer one before it sent them.',
+    doc: 'Values that a subject publisher replaced by a newer one before it sent them.',
   },
   SUBJECT_DROPPED_MESSAGES: {
     typeId: 10_046,
@@ -59,7 +59,7 @@ export const SUBJECT_COUNTERS = {
     key: 'stream',
     owner: 'client',
     kind: 'count',
-    doc: 'Number of messages that a subject publisher discarded, because the queue for a reader was full.',
+    doc: 'Messages that a subject publisher discarded, because the queue for a reader was full.',
   },
   SUBJECT_SUBSCRIBER_QUEUED: {
     typeId: 10_047,
@@ -80,7 +80,7 @@ export const SUBJECT_COUNTERS = {
     key: 'stream',
     owner: 'client',
     kind: 'count',
-    doc: 'Number of messages that a subject publisher discarded for the subscribers with one name.',
+    doc: 'Messages that a subject publisher discarded for the subscribers with one name.',
   },
 } as const;
 

@@ -81,7 +81,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'term-length',
     kind: size({ min: TERM_MIN_LENGTH, max: TERM_MAX_LENGTH, powerOfTwo: true }),
     sides: 'P',
-    doc: 'Buffer size of the stream, in bytes. The log buffer of the stream consists of three sections (terms) of this length.',
+    doc: 'Length of each of the three terms of the log buffer.',
   },
   initialTermId: {
     name: 'init-term-id',
@@ -106,7 +106,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'ttl',
     kind: int32({ min: 0, max: 255 }),
     sides: 'PS',
-    doc: 'Maximum number of hops of multicast datagrams. The value 0 selects the default of the operating system.',
+    doc: 'Maximum number of hops of multicast datagrams. 0 selects the system default.',
   },
   reliable: {
     name: 'reliable',
@@ -137,7 +137,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'fc',
     kind: text(),
     sides: 'P',
-    doc: 'Selects which receiver sets the pace of the sender. With max, it is the fastest. With min[,g:/n][,t:duration], it is the slowest. With tagged[,g:tag[/n]][,t:duration], it is the slowest that has the group tag. Here n is the minimum number of receivers, and duration is the receiver timeout.',
+    doc: 'Which receiver sets the pace: the fastest (max), the slowest (min[,g:/n][,t:duration]), or the slowest with the group tag (tagged[,g:tag[/n]][,t:duration]). Here n is the minimum number of receivers, and duration is the receiver timeout.',
   },
   groupTag: { name: 'gtag', kind: int64(), sides: 'S', doc: 'Group tag of the receiver for tagged flow control.' },
   sparse: {
@@ -175,25 +175,25 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'rejoin',
     kind: boolean(),
     sides: 'S',
-    doc: 'Whether the subscription rejoins a stream after it was disconnected from that stream.',
+    doc: 'Whether the subscription rejoins a stream after a disconnection.',
   },
   spiesSimulateConnection: {
     name: 'ssc',
     kind: boolean(),
     sides: 'P',
-    doc: 'Whether the publication counts as connected if its only subscribers are spies (local subscriptions that read it from shared memory).',
+    doc: 'Whether the publication counts as connected if its only subscribers are spies.',
   },
   socketSndbufLength: {
     name: 'so-sndbuf',
     kind: size(),
     sides: 'PS',
-    doc: 'Length of the socket send buffer in bytes. The value 0 selects the default of the operating system.',
+    doc: 'Length of the socket send buffer in bytes. 0 selects the system default.',
   },
   socketRcvbufLength: {
     name: 'so-rcvbuf',
     kind: size(),
     sides: 'PS',
-    doc: 'Length of the socket receive buffer in bytes. The value 0 selects the default of the operating system.',
+    doc: 'Length of the socket receive buffer in bytes. 0 selects the system default.',
   },
   socketTos: {
     name: 'so-tos',

@@ -50,7 +50,7 @@ export function debugTimeoutSetting(replaced: string) {
   return duration({
     property: 'aeron.debug.timeout',
     min: '1ms',
-    doc: `Timeout to use while debugging. It replaces ${replaced} if this process runs with a debugger enabled, as with node --inspect.`,
+    doc: `Replaces ${replaced} while a debugger is enabled, as with node --inspect.`,
   });
 }
 

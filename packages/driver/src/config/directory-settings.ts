@@ -44,7 +44,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.driver.timeout',
       default: '10s',
       min: '0ms',
-      doc: 'Detects whether another driver is using the same directory. That driver counts as active if its last heartbeat is no older than this. A number without a unit is in ms.',
+      doc: 'Another driver in the same directory counts as active if its last heartbeat is no older than this. A number without a unit is in ms.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',
@@ -59,7 +59,7 @@ export const directorySettings = settingsTable(
     fallbackLogger: choice(['stderr', 'stdout', 'no_op'], {
       property: 'aeron.fallback.logger',
       default: 'stderr',
-      doc: 'Determines what happens to new errors while the error log is full. `no_op` drops them. `stderr` and `stdout` both send them to the log output.',
+      doc: 'What happens to new errors while the error log is full. `no_op` drops them. `stderr` and `stdout` both send them to the log output.',
     }),
     mappingProvider: choice(['auto', 'koffi', 'mmap-io'], {
       property: 'aeron.mapping.provider',

@@ -29,14 +29,14 @@ const rate = (property: string, what: string) =>
     default: 0,
     min: 0,
     max: 1,
-    doc: `Simulates packet loss for tests, by dropping this fraction (0 to 1) of ${what}.`,
+    doc: `For tests, drops this fraction of ${what}.`,
   });
 
 const seed = (property: string) =>
   integer({
     property,
     default: -1,
-    doc: 'Random seed that makes the simulated packet loss of the corresponding rate setting reproducible. With -1, a random seed is used.',
+    doc: 'Seed for that loss, or -1 for a random one.',
   });
 
 export const lossSettings = settingsTable(

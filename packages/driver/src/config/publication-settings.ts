@@ -12,14 +12,14 @@ export const publicationSettings = settingsTable(
       isBasic: true,
       ...sizeParameter('termLength'),
       default: '16m',
-      doc: 'Term length of a network publication. Its log buffer consists of three terms of this length. Must be a power of two.',
+      doc: 'Term length of a network publication. Its log buffer has three terms. Must be a power of two.',
     }),
     ipcTermBufferLength: size({
       property: 'aeron.ipc.term.buffer.length',
       isBasic: true,
       ...sizeParameter('termLength'),
       default: '64m',
-      doc: 'Term length of an IPC publication. Its log buffer consists of three terms of this length. Must be a power of two.',
+      doc: 'Term length of an IPC publication. Its log buffer has three terms. Must be a power of two.',
     }),
     termBufferSparseFile: boolean({
       property: 'aeron.term.buffer.sparse.file',
@@ -33,7 +33,7 @@ export const publicationSettings = settingsTable(
       isBasic: true,
       ...sizeParameter('mtu'),
       default: '1408',
-      doc: 'Maximum frame length of a network publication, including the header of 32 bytes. By default, a datagram holds as many frames as the path allows. If you set this length, it also limits datagrams. Must be a multiple of 32 and fit into the initial receiver window and the send buffer.',
+      doc: 'Maximum frame length of a network publication, including the header of 32 bytes. If you set it, it also limits datagrams, which otherwise follow the path. Must be a multiple of 32 and fit into the initial receiver window and the send buffer.',
     }),
     ipcMtuLength: size({
       property: 'aeron.ipc.mtu.length',
@@ -48,7 +48,7 @@ export const publicationSettings = settingsTable(
       uriParameter: 'pub-wnd',
       default: '0',
       max: '1g',
-      doc: 'Maximum bytes by which a publisher can be ahead of what the driver has sent. The upper limit is half the term length, and 0 selects that limit.',
+      doc: 'Maximum bytes by which a publisher can be ahead of what the driver has sent. The limit is half a term, which 0 selects.',
     }),
     ipcPublicationTermWindowLength: size({
       property: 'aeron.ipc.publication.term.window.length',
@@ -56,7 +56,7 @@ export const publicationSettings = settingsTable(
       uriParameter: 'pub-wnd',
       default: '0',
       max: '1g',
-      doc: 'Maximum bytes by which an IPC publisher can be ahead of the slowest subscriber. The upper limit is half the term length, and 0 selects that limit.',
+      doc: 'Maximum bytes by which an IPC publisher can be ahead of the slowest subscriber. The limit is half a term, which 0 selects.',
     }),
     publicationLingerTimeoutNs: duration({
       property: 'aeron.publication.linger.timeout',
@@ -99,7 +99,7 @@ export const publicationSettings = settingsTable(
       property: 'aeron.spies.simulate.connection',
       uriParameter: 'ssc',
       default: false,
-      doc: 'Whether a UDP publication counts as connected if it has only spies (local subscriptions that read it from shared memory) and no network receivers.',
+      doc: 'Whether a UDP publication counts as connected if it has only spies and no network receivers.',
     }),
     maxResend: integer({
       property: 'aeron.max.resend',
@@ -124,7 +124,7 @@ export const publicationSettings = settingsTable(
       default: 6,
       min: 1,
       max: 255,
-      doc: 'Determines how often a busy sender checks for status messages and NAKs from receivers. It checks once per this many iterations of its send loop.',
+      doc: 'How often a busy sender checks for status messages and NAKs from receivers. It checks once in this many iterations.',
     }),
     maxMessagesPerSend: integer({
       property: 'aeron.network.publication.max.messages.per.send',

@@ -42,7 +42,7 @@ export const securitySettings = settingsTable(
     securityPublishedPorts: list({
       property: 'aeron.security.published.ports',
       default: '',
-      doc: 'Declares the port mappings of a NAT in front of this driver. Write each as `outside:inside`, such as `40123:20121`. Without this setting, a driver with security keys rejects a handshake that was addressed to a port other than the one it listens on.',
+      doc: 'Declares the port mappings of a NAT in front of this driver. Write each as `outside:inside`, such as `40123:20121`. Otherwise a driver with keys rejects a handshake for a port other than its own.',
     }),
     securityPublishedToClients: boolean({
       property: 'aeron.security.published.to.clients',

@@ -3,8 +3,7 @@
 import { boolean, choice, DATAGRAM_TRANSPORTS, integer, list, settingsTable, size, text } from '@aeron/core/internal';
 import { integerParameter, portRangeProblem, sizeParameter } from './checks.ts';
 
-const RANGE_DOC =
-  'Range from which the driver picks a port for a channel that specifies port 0, written as `low high`. Default: the operating system chooses a port.';
+const RANGE_DOC = 'Port range for a channel with port 0, written as `low high`. Default: any port.';
 
 export const socketSettings = settingsTable(
   {
@@ -13,36 +12,35 @@ export const socketSettings = settingsTable(
       default: 'auto',
       doc:
         'How datagrams are sent and received. `dgram` works on all systems. `batch` (Linux) transfers several datagrams per system call. ' +
-        '`offload` (Linux) also lets the kernel segment and coalesce them (UDP_SEGMENT, UDP_GRO). `auto` uses the fastest available transport, or ' +
-        '`dgram` if the driver runs in the event loop of the application. The counter `Datagram transport` shows which transport is in use.',
+        '`offload` (Linux) also lets the kernel segment and coalesce them (UDP_SEGMENT, UDP_GRO). auto picks the fastest that works in this thread. The counter `Datagram transport` shows which transport is in use.',
     }),
     socketReceiveBufferLength: size({
       property: 'aeron.socket.so_rcvbuf',
       isClamped: true,
       isBasic: true,
       ...sizeParameter('socketRcvbufLength'),
-      doc: 'Length of the receive buffer of sockets. 0: default of the operating system. Must be at least the initial receiver window. Default: as large as the system allows, up to 4 MiB.',
+      doc: 'Length of the receive buffer of sockets. 0: system default. Must be at least the initial receiver window. Default: as large as the system allows, up to 4 MiB.',
     }),
     socketSendBufferLength: size({
       property: 'aeron.socket.so_sndbuf',
       isClamped: true,
       ...sizeParameter('socketSndbufLength'),
       default: '0',
-      doc: 'Length of the send buffer of sockets. 0: default of the operating system, or up to 4 MiB for several destinations. Must be at least the MTU.',
+      doc: 'Length of the send buffer of sockets. 0: system default, or up to 4 MiB for several destinations. Must be at least the MTU.',
     }),
     socketMulticastTtl: integer({
       property: 'aeron.socket.multicast.ttl',
       isClamped: true,
       ...integerParameter('ttl'),
       default: 0,
-      doc: 'Maximum number of hops of multicast datagrams. 0: default of the operating system.',
+      doc: 'Maximum number of hops of multicast datagrams. 0: system default.',
     }),
     socketTos: integer({
       property: 'aeron.socket.tos',
       min: -1,
       max: 255,
       default: -1,
-      doc: 'Type of service (IPv4) or traffic class (IPv6) of sent datagrams. -1: default of the operating system. Needs the native transport.',
+      doc: 'Type of service (IPv4) or traffic class (IPv6) of sent datagrams. -1: system default. Needs the native transport.',
     }),
     senderWildcardPortRange: text({
       property: 'aeron.sender.wildcard.port.range',
@@ -65,9 +63,7 @@ export const socketSettings = settingsTable(
       default: 16,
       min: 1,
       max: 16,
-      doc:
-        'Maximum number of datagrams per receive call. As long as each call returns a full batch, the receiver keeps calling in the same duty cycle, until it has ' +
-        'read as much as the receive buffer holds.',
+      doc: 'Maximum number of datagrams per receive call. While batches are full, a duty cycle reads up to the length of the receive buffer.',
     }),
     sendChannelEndpointSupplier: choice(['default', 'debug'], {
       property: 'aeron.SendChannelEndpoint.supplier',

@@ -69,7 +69,7 @@ export const strategySettings = settingsTable(
         [`${JAVA_PACKAGE}.TaggedMulticastFlowControl`]: 'tagged',
         [`${JAVA_PACKAGE}.PreferredMulticastFlowControl`]: 'tagged',
       },
-      doc: 'Determines which receiver sets the pace of a multicast or multi-destination sender: the fastest (`max`), the slowest (`min`), or the slowest one with the group tag (`tagged`).',
+      doc: 'Which receiver sets the pace of a multicast or multi-destination sender: the fastest (`max`), the slowest (`min`), or the slowest one with the group tag (`tagged`).',
     }),
     flowControlGroupTag: int64({
       property: 'aeron.flow.control.group.tag',
@@ -79,7 +79,7 @@ export const strategySettings = settingsTable(
       property: 'aeron.PreferredMulticastFlowControl.asf',
       default: 'FFFFFFFFFFFFFFFF',
       check: groupTagProblem,
-      doc: 'Legacy way to set `flowControlGroupTag`. The tag is written as 16 hexadecimal digits, least significant byte first.',
+      doc: 'Legacy way to set `flowControlGroupTag`. It has 16 hexadecimal digits, least significant byte first.',
     }),
     flowControlGroupMinSize: integer({
       property: 'aeron.flow.control.group.min.size',

@@ -30,7 +30,7 @@ export const subscriptionSettings = settingsTable(
       property: 'aeron.reliable.stream',
       uriParameter: 'reliable',
       default: true,
-      doc: 'Whether the receiver requests the retransmission of lost data. If false, the gap is filled with padding, so subscribers skip the lost messages.',
+      doc: 'Whether the receiver requests lost data again. If false, subscribers skip it.',
     }),
     tetherSubscriptions: boolean({
       property: 'aeron.tether.subscriptions',
@@ -42,14 +42,14 @@ export const subscriptionSettings = settingsTable(
       property: 'aeron.rejoin.stream',
       uriParameter: 'rejoin',
       default: true,
-      doc: 'Whether a subscription reconnects to the stream of a publisher after it was disconnected from that stream.',
+      doc: 'Whether a subscription rejoins a stream after a disconnection.',
     }),
     receiverGroupConsideration: choice(['infer', 'true', 'false'], {
       property: 'aeron.receiver.group.consideration',
       uriParameter: 'group',
       default: 'infer',
       aliases: { INFER: 'infer', FORCE_TRUE: 'true', FORCE_FALSE: 'false' },
-      doc: 'Whether a receiver is treated as part of a group whose receivers are likely to lose the same packets. This affects how long it waits before it requests lost data. With `infer`, the receivers of multicast and multi-destination channels are treated as a group.',
+      doc: 'Whether a receiver is treated as part of a group whose receivers are likely to lose the same packets. This affects the NAK delay. With `infer`, multicast and multi-destination channels are groups.',
     }),
     receiverGroupTag: int64({
       property: 'aeron.receiver.group.tag',
@@ -59,7 +59,7 @@ export const subscriptionSettings = settingsTable(
     applicationSpecificFeedback: text({
       property: 'aeron.flow.control.sm.applicationSpecificFeedback',
       check: groupTagProblem,
-      doc: 'Legacy way to set `receiverGroupTag`. The tag is written as 16 hexadecimal digits, least significant byte first. Used if `receiverGroupTag` is not set.',
+      doc: 'Legacy way to set `receiverGroupTag`. It has 16 hexadecimal digits, least significant byte first. Used if `receiverGroupTag` is not set.',
     }),
     streamSessionLimit: integer({
       property: 'aeron.driver.stream.session.limit',
@@ -95,7 +95,7 @@ export const subscriptionSettings = settingsTable(
       default: 10,
       min: 1,
       max: INT32_MAX,
-      doc: 'Expected number of receivers of a multicast or multi-destination stream. This affects how long a receiver waits before it requests lost data.',
+      doc: 'Expected number of receivers of a multicast or multi-destination stream. This affects the NAK delay.',
     }),
     nakMulticastMaxBackoffNs: duration({
       property: 'aeron.nak.multicast.max.backoff',

@@ -17,7 +17,7 @@ import {
 } from '@aeron/core/internal';
 
 const cycleThresholdDoc = (agent: string): string =>
-  `Time that one duty cycle (work loop iteration) of the ${agent} may take before the driver counts it as slow.`;
+  `Time that one duty cycle of the ${agent} may take without counting as slow.`;
 
 const THREADING_MODES = ['DEDICATED', 'SHARED_NETWORK', 'SHARED', 'INVOKER'] as const;
 
@@ -37,8 +37,8 @@ export const threadSettings = settingsTable(
       isBasic: true,
       default: 'SHARED',
       doc:
-        'Determines which threads the driver uses. DEDICATED runs the conductor, the sender, the receiver and the native-resource agent in one thread each. With SHARED_NETWORK, the sender and the receiver share a ' +
-        'thread. SHARED runs everything in one thread. INVOKER starts no threads, so the application must run the driver by calling its invoker in a loop.',
+        'DEDICATED gives the conductor, sender, receiver and native-resource agent a thread each. With SHARED_NETWORK, the sender and the receiver share a ' +
+        'thread. SHARED runs everything in one thread. With INVOKER, the application calls the invoker in a loop instead.',
     }),
     suppliersModule: text({
       property: 'aeron.driver.suppliers.module',
@@ -70,7 +70,7 @@ export const threadSettings = settingsTable(
     timerIntervalNs: duration({
       property: 'aeron.timer.interval',
       default: '1s',
-      doc: 'Interval at which the conductor checks timeouts. Must be less than the client liveness timeout.',
+      doc: 'How often the conductor checks timeouts. Must be less than the client liveness timeout.',
     }),
     clientLivenessTimeoutNs: duration({
       property: 'aeron.client.liveness.timeout',

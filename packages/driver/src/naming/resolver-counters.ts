@@ -32,7 +32,7 @@ export const NAME_ENTRY_COUNTER = {
   typeId: 2001,
   label: 'NameEntry',
   key: 'int32 length, name',
-  doc: 'Selects the host to which one name of the `csv_table` name resolver resolves. With 0, the name resolves to the initial host of its row. With 1, it resolves to the re-resolution host. With -1, it does not resolve.',
+  doc: 'Selects the host to which one name of the `csv_table` name resolver resolves. 0 selects the initial host of its row, 1 the re-resolution host, and -1 none.',
 } as const;
 
 /**

@@ -14,7 +14,7 @@ export const FINDING_CODES = {
   PATH_CONGESTED:
     'A stream is sent more slowly than its publisher offers, because the link to a host is full, or keeps losing packets.',
   NOT_CONNECTED: 'A publisher has no subscriber.',
-  LOSS: 'The network is losing packets, so the driver must retransmit them. With fewer than 10 retransmission requests (NAKs), this finding is only a notice.',
+  LOSS: 'The network is losing packets, so the driver must retransmit them. With fewer than 10 NAKs, this finding is only a notice.',
   GAP_OPEN: 'A stream is stalled, because lost data has still not arrived after 2 s.',
   LARGE_DATAGRAMS_DROPPED:
     'A stream is stalled, because the network drops its large packets. The finding names the `mtu` that you should use.',
@@ -23,7 +23,7 @@ export const FINDING_CODES = {
   LOSS_GAP_FILLS: 'A subscription with `reliable=false` skipped lost data.',
   UNBLOCKED_PUBLICATIONS: 'The driver skipped a message that a publisher started writing but never finished.',
   INVALID_PACKETS: 'The driver received packets that are not valid Aeron packets.',
-  SLOW_CYCLE: 'A driver thread took unusually long for one iteration of its work loop, which delays messages.',
+  SLOW_CYCLE: 'A driver thread took unusually long for one duty cycle, which delays messages.',
   ERROR_LOGGED: 'A driver, an archive or a cluster member wrote an error to its error log.',
   MEMORY_LOW: 'A driver has less than 192 MiB of free shared memory.',
   DISK_LOW:
@@ -32,7 +32,7 @@ export const FINDING_CODES = {
     'A standalone archive has stopped, or one of its threads or its disk is hung. After a graceful shutdown this is a notice, unless a client waits for the archive, or a stream whose recording it has interrupted is still published.',
   STREAM_NOT_RECORDED: 'A publication with `waitForArchive: false` has had no active recording for 2 s.',
   RECORDINGS_HAVE_GAP:
-    'An archive has resumed recording after a gap, or has restarted without resuming a recording. This is reported for 30 s.',
+    'An archive has resumed recording after a gap, or has restarted without resuming a recording. It lasts 30 s.',
   SUBJECT_SUBSCRIBER_BEHIND: 'Messages for a subscriber of subjects have piled up in their publisher for 2 s.',
   SUBJECT_MESSAGES_DROPPED: 'A subject publisher discarded messages, because the queue for a subscriber was full.',
   MEMBER_STOPPED:
@@ -53,10 +53,9 @@ export const FINDING_CODES = {
     'A cluster member reports that it is not ready. The finding names the problem. This is critical unless the visible members have a quorum without it.',
   DRIVER_STOPPED:
     "A driver has exited or is hung. After a graceful shutdown this is a notice, unless clients still used the driver. A member's driver is critical unless the visible members have a quorum.",
-  DRIVER_RESTARTED:
-    'A driver has replaced one that crashed or was killed while the tool watched. This is reported for 30 s.',
+  DRIVER_RESTARTED: 'A driver has replaced one that crashed or was killed while the tool watched. It lasts 30 s.',
   APPLICATION_EXITED:
-    'An application exited without closing its embedded driver, which nothing else used. This is reported for 30 s.',
+    'An application exited without closing its embedded driver, which nothing else used. It lasts 30 s.',
   UNREADABLE: "The tool cannot read a driver's `cnc.dat`, because the file is missing or corrupt.",
   VIEW_UNREACHABLE: 'The web page receives no data from the `aeron-view` on another machine.',
 };

@@ -37,7 +37,7 @@ export const archiveClientSettings = settingsTable(
       property: 'aeron.archive.control.response.channel',
       doc:
         'Channel on which the archive responds to this client. The default is IPC for an archive that is reached over IPC, and an ephemeral port on ' +
-        "localhost for an archive on localhost. For a remote archive, `ArchiveClient` uses this machine's address in the archive's subnet. If this machine has only one address, that address is used even outside the subnet. In all other cases, you must set a channel on which the archive can reach this client.",
+        "localhost for an archive on localhost. For a remote archive, `ArchiveClient` uses this machine's address in the archive's subnet. A sole address is used in any subnet. Otherwise you must set the channel.",
     }),
     controlResponseStreamId: integer({
       property: 'aeron.archive.control.response.stream.id',
@@ -47,7 +47,7 @@ export const archiveClientSettings = settingsTable(
     controlTermBufferLength: size({
       property: 'aeron.archive.control.term.buffer.length',
       default: '64k',
-      doc: 'Term length (buffer size) of the streams that carry archive requests and responses. A value in the channel URI takes precedence.',
+      doc: 'Term length of archive requests and responses. The channel can override it.',
     }),
     controlTermBufferSparse: boolean({
       property: 'aeron.archive.control.term.buffer.sparse',
@@ -56,12 +56,12 @@ export const archiveClientSettings = settingsTable(
     }),
     controlMtuLength: size({
       property: 'aeron.archive.control.mtu.length',
-      doc: "MTU of archive requests and responses. A value in the channel URI takes precedence. Defaults to the media driver's MTU.",
+      doc: "MTU of archive requests and responses. The channel can override it. Defaults to the media driver's MTU.",
     }),
     reconnectTimeoutNs: duration({
       property: 'aeron.archive.client.reconnect.timeout',
       default: '30s',
-      doc: 'Timeout for reconnecting to the archive or the media driver. When it expires, message iterators fail, and so do calls that were given no timeout. A publication with `autoRecover` survives any outage that is shorter than this timeout. The timeout also limits how long `extendRecording` waits for the recording to stop.',
+      doc: 'Timeout for reconnecting to the archive or the media driver. When it expires, message iterators fail, and so do calls that were given no timeout. A recovering publication survives any shorter outage. It also limits how long `extendRecording` waits for the recording to stop.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',
@@ -78,12 +78,12 @@ export const archiveClientSettings = settingsTable(
     }),
     recordingEventsChannel: text({
       property: 'aeron.archive.recording.events.channel',
-      doc: 'Channel on which the archive publishes recording start, progress and stop events. The client does not subscribe to it, but exposes the value in `AeronArchive.settings` for applications that do.',
+      doc: 'Channel of recording events. The client only exposes it in `AeronArchive.settings` for applications that do.',
     }),
     recordingEventsStreamId: integer({
       property: 'aeron.archive.recording.events.stream.id',
       default: 30,
-      doc: 'Stream id on which the archive publishes recording start, progress and stop events. The client does not use the value, but exposes it in `AeronArchive.settings`.',
+      doc: 'Stream id of recording events. The client only exposes it in `AeronArchive.settings`.',
     }),
     clientName: text({
       property: 'aeron.archive.client.name',
