@@ -12,14 +12,13 @@ const INTRODUCTION = `# Built-in calls of typed services
 
 ${GENERATED}
 
-Every typed service has these calls, and a topic server has only these calls.
+Every typed service has these calls, and a topic server has no others.
 [SERVICES](SERVICES.md#topics-in-the-envelope) describes how they are sent.
 The input of a command or a query is a map of its fields. A call of the kind \`request\` is encoded as its type, followed by its fields in order.
 A call must have all of its fields, and no others.
 
 The column "can grow" lists the memory or disk space that a call can use up. Each is a [resource with an owner and a quota](LIMITS.md#typed-services). Each command also stores its response.
-The column "price" is in the same units as \`maxWork\`, and limits how many commands run in one log entry.
-The leader's admission control also counts each call's execution time towards the caller's fair share.`;
+The column "price" is in the same units as \`maxWork\`, and limits how many commands run in one log entry.`;
 
 const PERMISSIONS = `## Required permissions
 
@@ -33,7 +32,10 @@ export function callsPage(): string {
   const rows = Object.entries<CallRow>(BUILT_IN_CALLS);
   const overview = markdownTable(
     ['call', 'kind', 'needs', 'can grow', 'price'],
-    rows.map(([name, row]) => [code(name), row.kind, code(row.permission), row.grows.map(code).join(', '), row.work]),
+    groupedBy(rows, ([, row]) => overviewOf(row).join('|')).map(([cells, same]) => [
+      same.map(([name]) => code(name)).join(', '),
+      ...cells.split('|'),
+    ]),
   );
   const rejected = rows.filter(([, row]) => needsFreeDisk(row)).map(([name]) => code(name));
   const atFullDisk = `When the disk is full, only these calls are rejected: ${rejected.join(', ')}.`;
@@ -49,6 +51,10 @@ export function callsPage(): string {
     valuesTable(rows),
   ];
   return `${[INTRODUCTION, overview, atFullDisk, PERMISSIONS, rights, ...sections].join('\n\n')}\n`;
+}
+
+function overviewOf(row: CallRow): (string | number)[] {
+  return [row.kind, code(row.permission), row.grows.map(code).join(', '), row.work];
 }
 
 function sectionOf([name, { doc, fields, result }]: [string, CallRow]): string {

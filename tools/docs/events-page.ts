@@ -9,8 +9,8 @@ const INTRODUCTION = `# Log events
 ${GENERATED} To enable events, see
 [event logging](../guides/operating/event-logging.md).
 
-The ids and names are those of Java Aeron, and never change. Fields are listed in the order in which Aeron 1.53 and later log them. The log lines of
-releases up to 1.52, and of the C driver, have the same values, in the order shown in the column "older format". There, \`{field}\` means that the value is printed without its name.
+The ids and names are those of Java Aeron, and never change. Fields are in the order of the default [style](CONFIG.md#event-logging). The log lines of
+the older style have the same values, as in the column "older format". There, \`{field}\` means that the value is printed without its name.
 A field without a type is an int64. The \`CMD_IN\` events of an archive are the requests of its clients.`;
 
 const KINDS: Readonly<Record<Exclude<FieldKind, 'i64'>, string>> = {

@@ -21,7 +21,7 @@ Search this page for a class or method name from [Java Aeron](../interop.md#test
 - A \`long\` is a number up to 2^53, and a bigint beyond. For a count, a poll limit, a replay length, a \`timeoutMs\` or a timer deadline, \`Infinity\` and any huge number mean \`MAX_VALUE\`.
 - A negative poll limit is rejected, whereas Java reads nothing. A channel with non-ASCII characters is rejected, whereas Java replaces them with \`?\`.
 - A \`Context\` is a plain object of [options](CONFIG.md).
-- \`(client)\` after a name means that \`@aeron/client\` exports it.
+- \`(client)\` after a name means that \`@aeron/client\` exports it. Within a section, it is left out for the entry point that comes first.
 
 Aeron's \`codecs\` packages are generated code. Run [\`aeron-sbe\`](../guides/aeron/sbe.md) on Aeron's schemas to get them.
 
@@ -39,13 +39,14 @@ ${CLASSES.map(classSection).join('\n\n')}
 
 function packageSection({ title, same, other }: PackageMap): string {
   const rows = Object.entries(same).map(([entry, names]): AdviceRow => [names, `Same name, in \`@aeron/${entry}\`.`]);
-  return `### ${title}\n\n${adviceTable([...rows, ...other])}`;
+  return `### ${title}\n\n${adviceTable([...rows, ...other], Object.keys(same)[0])}`;
 }
 
 function classSection({ java, ours, same, other, differences = [] }: ClassMap): string {
-  const opening = `${adviceText(`{${ours}}`)} ${same === '' ? 'replacement' : `has ${codeList(same)}`}.`;
+  const opening = `${adviceText(`{${ours}}`)} ${same === '' ? 'replaces it' : `has ${codeList(same)}`}.`;
+  const entry = [...`{${ours}}`.matchAll(REFERENCE)][0]?.[1];
   // Most classes have only a few such members, which need no table with its own header.
-  const others = other.map(([names, advice]) => `- ${codeList(names)}: ${adviceText(advice)}`).join('\n');
+  const others = other.map(([names, advice]) => `- ${codeList(names)}: ${adviceText(advice, entry)}`).join('\n');
   const list =
     differences.length > 0
       ? ['This class differs from Java in these ways:', differences.map((text) => `- ${text}`).join('\n')]
@@ -53,15 +54,18 @@ function classSection({ java, ours, same, other, differences = [] }: ClassMap): 
   return [`### ${withoutPackage(java)}`, opening, ...(others === '' ? [] : [others]), ...list].join('\n\n');
 }
 
-function adviceTable(rows: readonly AdviceRow[]): string {
+function adviceTable(rows: readonly AdviceRow[], usualEntry: string | undefined): string {
   return markdownTable(
     ['Java', 'Node.js'],
-    rows.map(([names, advice]) => [codeList(names), adviceText(advice)]),
+    rows.map(([names, advice]) => [codeList(names), adviceText(advice, usualEntry)]),
   );
 }
 
-function adviceText(advice: string): string {
-  return advice.replace(REFERENCE, (_, entry, name) => `\`${name}\`${entry === undefined ? '' : ` (${entry})`}`);
+function adviceText(advice: string, usualEntry?: string): string {
+  return advice.replace(
+    REFERENCE,
+    (_, entry, name) => `\`${name}\`${entry === undefined || entry === usualEntry ? '' : ` (${entry})`}`,
+  );
 }
 
 function codeList(names: string): string {

@@ -2,7 +2,7 @@
 /** Helpers for generated pages. */
 
 /** Notice that the page is generated. */
-export const GENERATED = 'Generated from the source tables by `npm run docs`. Edit those, not this page.';
+export const GENERATED = '`npm run docs` generates this page from source tables.';
 
 /** A table; `|` inside cells is escaped. */
 export function markdownTable(columns: readonly string[], rows: readonly (readonly (string | number)[])[]): string {

@@ -22,7 +22,7 @@ const INTRODUCTION = `# Settings
 ${GENERATED}
 
 Most applications run with the defaults. Review the basic settings for production.
-\`--help\` of a server shows its basic settings, and \`--help-all\` shows all settings. The advanced settings are in collapsed sections [further down](#client).
+\`--help\` of a server shows its basic settings, and \`--help-all\` shows all settings. The sections [further down](#client) have only the advanced ones.
 
 Each property is also an environment variable, in upper case and with underscores: \`aeron.dir\` is \`AERON_DIR\`. The tables list the exceptions. A meaning ends with the allowed values in brackets, apart from the bounds of a 32-bit integer.
 
@@ -168,15 +168,19 @@ function folded({ title, rows }: SettingsGroup, part: string, described: Map<str
     return place;
   });
   const others = places.find(([place]) => place === part)?.[1] ?? [];
+  // A basic setting of only one part needs no pointer, because it is listed under that part's name.
+  const isShared = ([, row]: (typeof effective)[number]): boolean =>
+    PARTS.filter(({ tables }) => tables.some((table) => Object.values(table.rows).includes(row))).length > 1;
   const elsewhere = places
-    .filter(([place]) => place !== part)
+    .map(([place, same]) => [place, place === 'Basic settings' ? same.filter(isShared) : same] as const)
+    .filter(([place, same]) => place !== part && same.length > 0)
     .map(([place, same]) => {
       const link = `[${place}](#${place.toLowerCase().replaceAll(' ', '-')})`;
       return `See ${link} for ${same.map(([key]) => `\`${key}\``).join(', ')}.`;
     });
   const table = tableOf(Object.fromEntries(others));
   return [
-    ...(effective.length > 0 ? [`### ${title}`] : []),
+    ...(elsewhere.length + others.length > 0 ? [`### ${title}`] : []),
     ...elsewhere,
     ...(others.length > 0 ? [`<details><summary>Settings (${others.length})</summary>\n\n${table}\n\n</details>`] : []),
   ];

@@ -54,7 +54,7 @@ export const controlSettings = settingsTable(
     controlMtuLength: size({
       property: 'aeron.archive.control.mtu.length',
       check: uriParameterCheck('mtu'),
-      doc: "MTU of the archive's responses. A value in the response channel overrides it. Defaults to the media driver's MTU.",
+      doc: "MTU of the archive's responses. A value in the response channel overrides it. Defaults to the driver's MTU.",
     }),
     peerMaxSessions: integer({
       property: 'aeron.archive.peer.max.sessions',
@@ -73,7 +73,7 @@ export const controlSettings = settingsTable(
       default: '5s',
       min: '1ms',
       doc:
-        'Timeout for reaching a client when the archive accepts its connection, sends it a response, or starts a replay. ' +
+        'Timeout for reaching a client with a response or a replay. ' +
         'Replay tokens, for response channels, also expire after this time.',
     }),
     sessionLivenessCheckIntervalNs: duration({
@@ -101,7 +101,7 @@ export const controlSettings = settingsTable(
       default: 'io.aeron.security.DefaultAuthenticatorSupplier',
       doc:
         'Module (package, URL or path) that authenticates clients. Its export `createAuthenticator` must return an ' +
-        'Authenticator. The default accepts all clients.',
+        'Authenticator. The default accepts all.',
     }),
     authorisationServiceSupplier: text({
       property: 'aeron.archive.authorisation.service.supplier',

@@ -50,7 +50,7 @@ export const recordingSettings = settingsTable(
     scrubBytesPerSecond: size({
       property: 'aeron.archive.scrub.rate',
       default: '1m',
-      doc: 'Rate at which recordings are scrubbed (verified in the background), in bytes per second. 0: disabled.',
+      doc: 'Bytes per second at which recordings are verified in the background. 0: disabled.',
     }),
     fileSyncIntervalNs: duration({
       property: 'aeron.archive.file.sync.interval',
@@ -60,7 +60,7 @@ export const recordingSettings = settingsTable(
     fileSyncBytes: size({
       property: 'aeron.archive.file.sync.bytes',
       min: '64k',
-      doc: 'Number of unsynced bytes in a recording that triggers a background sync before fileSyncInterval elapses. Unset: no limit.',
+      doc: 'Unsynced bytes of a recording that trigger an early background sync. Unset: no limit.',
     }),
     lowStorageSpaceThreshold: size({
       property: 'aeron.archive.low.storage.space.threshold',
@@ -101,7 +101,7 @@ export const recordingSettings = settingsTable(
     }),
     recordChecksum: text({
       property: 'aeron.archive.record.checksum',
-      doc: 'Stores a checksum of the payload with each recorded frame, in the session id field of its header. The value is CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. It replaces the default checksum, which also covers the header, so set it only if a Java archive must verify the frames. The checksum of a module is verified only with replayChecksum, and is not used for a cluster, or to extend a recording with default checksums. Unset: the default checksum.',
+      doc: 'Payload checksum in the session id of each recorded frame: CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. It replaces the default checksum, which also covers the header, so set it only if a Java archive must verify the frames. The checksum of a module is verified only with replayChecksum, and is not used for a cluster, or to extend a recording with default checksums. Unset: the default checksum.',
     }),
     replayChecksum: text({
       property: 'aeron.archive.replay.checksum',
@@ -191,22 +191,22 @@ export const directorySettings = settingsTable(
     strictRecovery: boolean({
       property: 'aeron.archive.recovery.strict',
       default: false,
-      doc: 'Refuse to start after a crash if a recording has an incomplete frame or is missing data at its end. By default the recording is truncated at that point.',
+      doc: 'Refuse to start if a crash left a recording incomplete, instead of truncating it.',
     }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
       isBasic: true,
-      doc: "Directory of the media driver. Unset: the current user's default directory.",
+      doc: "Directory of the driver. Unset: the current user's default directory.",
     }),
     driverTimeoutMs: durationInMs({
       property: 'aeron.driver.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'How long the archive waits for the media driver to start, to respond, or to update its heartbeat. The default unit is ms.',
+      doc: 'How long the archive waits for the driver to start, to respond, or to update its heartbeat. The default unit is ms.',
     }),
     archiveId: int64({
       property: 'aeron.archive.id',
-      doc: 'Identifies the archive in its counters and to its clients. Unset: assigned by the media driver at each start.',
+      doc: 'Identifies the archive in its counters and to its clients. Unset: assigned by the driver at each start.',
     }),
     maxCatalogEntries: ignored(
       text({ property: 'aeron.archive.max.catalog.entries', doc: 'Number of entries in the catalog.' }),

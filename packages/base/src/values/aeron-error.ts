@@ -16,11 +16,9 @@ export const ERROR_CODES = {
   CONFIGURATION: error('A setting is missing, malformed, out of range, or conflicts with another setting.'),
   REGISTRATION: error('The driver rejected a command. `errorCode` gives the reason.'),
   DRIVER_TIMEOUT: fatal('No media driver is running, or the driver did not respond in time.'),
-  CLIENT_TIMEOUT: fatal(
-    "The driver received no heartbeat from this client in time, and released the client's resources.",
-  ),
+  CLIENT_TIMEOUT: fatal('The driver missed the heartbeats of this client, and released its resources.'),
   CONDUCTOR_SERVICE_TIMEOUT: fatal(
-    'The driver removed this client, because its event loop was blocked or its process was suspended for longer than the liveness timeout.',
+    'The driver removed this client, because it was blocked or suspended for longer than the liveness timeout.',
   ),
   IMAGE_LOST: error(
     'A publisher disconnected without ending its stream, revoked it, or left a writable stream unfinished. Its last messages may be missing.',
@@ -40,7 +38,7 @@ export const ERROR_CODES = {
     "A cluster member stopped in order to rebuild its state. This code appears in the `cause` of the member's error. Restart the member's consensus module with new service instances.",
   ),
   CLUSTER_SERVICE: error(
-    'A replicated service threw the error in `cause`. State changes made before the error are not rolled back, and the service continues with the next log entry.',
+    'A replicated service threw the error in `cause`. Nothing is rolled back, and the service continues.',
   ),
   CLUSTER_NOT_STANDBY: error(
     'A client with `readFromStandby` connected to a member that cannot serve its reads. Either the member is not a standby, or its service does not implement `onStandbyQuery`.',
@@ -51,19 +49,15 @@ export const ERROR_CODES = {
   CLUSTER_INCARNATION_CHANGED: error(
     'The client reconnected, but the cluster had been restored from a backup or bootstrapped again. Writes that the old cluster acknowledged may be missing.',
   ),
-  CLUSTER_PEER_REJECTED: error(
-    "A peer belongs to another cluster, or its settings differ from this member's. Correct the settings of the peer or of this member.",
-  ),
+  CLUSTER_PEER_REJECTED: error("A peer belongs to another cluster, or its settings differ from this member's."),
   CLUSTER_DIVERGED: error("The members' services have diverged in state or output. Look for non-deterministic code."),
   CLUSTER_VERSIONS_DIVERGED: error(
-    'Members that run different service versions have diverged in state or output. No data is discarded. Roll back the last deployment by starting each member with its previous version.',
+    'Members that run different service versions have diverged in state or output. No data is discarded. Roll back the last deployment.',
   ),
   CLUSTER_APP_VERSION: error(
-    'The leader, a snapshot or the log has a service version that is incompatible with the deployed version. Deploy a compatible version.',
+    'The leader, a snapshot or the log has a service version that is incompatible with the deployed version.',
   ),
-  CLUSTER_CALL_NOT_ALLOWED: error(
-    'A service called the cluster API from a context where the call is not allowed. Fix the service.',
-  ),
+  CLUSTER_CALL_NOT_ALLOWED: error('A service called the cluster API from a context where the call is not allowed.'),
   LOG_GAP: error('A log range that a member or a backup needs is missing. The message gives the positions.'),
   SNAPSHOT_FAILED: error(
     'A snapshot failed. The log and earlier snapshots remain valid. Fix the cause, and take another snapshot.',
@@ -72,18 +66,14 @@ export const ERROR_CODES = {
     'A snapshot is incomplete or of the wrong type. If the member does not recover automatically, run `cluster-tool CLUSTER_DIR invalidate-latest-snapshot`.',
   ),
   AUTHENTICATION_REJECTED: error("The cluster rejected this client's credentials."),
-  CHANNEL_ENDPOINT: error(
-    'The network endpoint of a channel failed. `statusIndicatorId` is the id of the counter that shows the status of that endpoint.',
-  ),
-  CONTROL_PROTOCOL: error(
-    'A command to the media driver or its reply is invalid, or the driver is too old for the command.',
-  ),
-  ACTIVE_DRIVER: error('The media driver cannot start, because another driver is using the same directory.'),
+  CHANNEL_ENDPOINT: error('The network endpoint of a channel failed. `statusIndicatorId` names its status counter.'),
+  CONTROL_PROTOCOL: error('A command to the driver or its reply is invalid, or the driver is too old for the command.'),
+  ACTIVE_DRIVER: error('The driver cannot start, because another driver is using the same directory.'),
   ACTIVE_MARK_FILE: error(
     'Another process is using the directory of this archive, cluster member or clustered service.',
   ),
   CNC_NOT_READY: error('The CnC file does not exist, or the driver is still creating it.'),
-  CNC_VERSION: error('The command-and-control file was written by an incompatible version of the media driver.'),
+  CNC_VERSION: error('The command-and-control file was written by an incompatible version of the driver.'),
   CNC_CORRUPT: error('The CnC file is truncated, or its header contains invalid lengths.'),
   LOG_BUFFER_CORRUPT: error('A log buffer file is truncated or has invalid metadata.'),
   STORAGE_SPACE: error('The file system is full, or a memory limit is reached.'),
@@ -99,17 +89,15 @@ export const ERROR_CODES = {
   TIMEOUT: error('An operation took longer than its `timeoutMs`.'),
   REQUEST_FAILED: error("A responder failed to handle a request. The message contains the responder's error."),
   MAX_POSITION_EXCEEDED: error(
-    'A publication cannot send more messages, because its stream reached the maximum position (total bytes). Add a new publication.',
+    'A publication cannot send more messages, because it reached the maximum position. Add a new publication.',
   ),
   CLOSED: error('The object, or the client that owns it, is closed.'),
   REENTRANT_CALL: error('A client was called from within one of its callbacks.'),
-  TERMINATED: fatal('A background task (agent) of a component terminated itself.'),
+  TERMINATED: fatal('An agent terminated itself.'),
   BROADCAST_LAPPED: fatal(
     'The client fell behind, so messages from the driver were overwritten before the client read them.',
   ),
-  BROADCAST_CORRUPT: error(
-    'An invalid record was dropped from a broadcast buffer, such as the one that carries messages from the driver to its clients.',
-  ),
+  BROADCAST_CORRUPT: error('An invalid record was dropped from a broadcast buffer.'),
   RING_BUFFER_CORRUPT: error(
     'A ring buffer in shared memory had an invalid record or position. The record was dropped.',
   ),

@@ -8,9 +8,9 @@ import { widenStrings } from './widen-strings.ts';
  */
 export const INFO_CODES = /* @__PURE__ */ widenStrings({
   // Logged by any component.
-  STARTED: 'A component started. The message gives its version, addresses and directories.',
+  STARTED: 'A component started. It names its version, addresses and directories.',
   STOPPING: 'A process or a member began a graceful shutdown.',
-  STOPPED: 'A component stopped. If it stopped because of a failure, the error is logged before this message.',
+  STOPPED: 'A component stopped. Any error is logged first.',
   SETTINGS: 'The settings were printed on request, or a setting has an effect that may be unexpected.',
   PREVIOUS_RUN: 'At startup, a component found state from the previous run in its directory.',
   WAITING: 'A component is waiting, as is normal during startup or shutdown. The message says what for.',
@@ -45,18 +45,17 @@ export const INFO_CODES = /* @__PURE__ */ widenStrings({
   STATE_LOADED:
     'A starting member loaded its state from disk. The message gives the loaded snapshot and the end position of the log.',
   EMPTY_START: 'A member started without data, because it is new or lost its disk.',
-  RESTORED: 'A member started for the first time with data that a tool restored from a backup into its directory.',
+  RESTORED: 'A member started for the first time after a restore.',
   REPAIR_PROGRESS: 'A member completed a step in repairing its corrupt or missing data, or is still copying data.',
   BACKUP_PROGRESS: 'A backup requested data from a member, or copied some data.',
   BACKUP_STATE:
     'A backup started to copy the live cluster log, or stopped copying it and is querying the members again.',
   PAUSES:
     'A member or a service had short pauses, which are summarised once a minute. A pause is short if it is under 1 s, or under 5 s soon after a LONG_PAUSE warning.',
-  CODE_CHANGED:
-    "In development, a service's code was edited, or replaying the log produced results that differ from those of the previous run.",
+  CODE_CHANGED: "In development, a service's code was edited, or a replay gave other results.",
   PATCH_VERSION_MISMATCH:
-    'A service is applying log entries that a different patch version of the service wrote, as happens in a rolling upgrade or a rollback.',
-  FEATURE_LEVEL: 'The feature level (the version of the built-in behaviour) of a typed service was raised.',
+    'A service is applying entries of another patch version, as in a rolling upgrade or a rollback.',
+  FEATURE_LEVEL: 'The feature level of a typed service was raised.',
   PERMISSIONS_CHANGED:
     'A caller granted or revoked permissions, changed who may access a topic, or removed another caller. Each replay logs it again.',
   TOPIC_DELETED: 'A caller deleted a topic. Each replay logs it again.',

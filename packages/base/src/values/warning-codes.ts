@@ -22,8 +22,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
 
   // Reported by any component at startup or shutdown.
   SETTING_NOT_APPLIED: 'A setting or a default has no effect, or was replaced by another value.',
-  THREAD_MODULE_MISSING:
-    "The script of a worker thread is missing from the application bundle, so that thread's work runs in the application's event loop instead.",
+  THREAD_MODULE_MISSING: 'The bundle lacks the script of a worker thread, so its work runs in the event loop.',
   DIRECTORY_EXISTS: 'The driver directory already existed at startup, and `aeron.dir.warn.if.exists` is set.',
   PREVIOUS_RUN_ERRORS: 'The previous run in this directory logged errors.',
   CLEANUP_FAILED: 'A cleanup step failed during driver shutdown. The message names the step.',
@@ -70,13 +69,10 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   FEED_OVERLAP:
     'Two publishers write to one feed. The reader delivers the messages of both, each in its own order. `recordingId` tells them apart. Or the feed has recorded one publisher twice, and its messages repeat.',
   NO_PUBLISHER: 'A call of `startRecording` has waited 10 s for its first recording. It keeps waiting.',
-  LIVE_NOT_JOINED:
-    'A reader caught up with a recording, but cannot switch to the live stream, because that stream is not arriving on the live channel.',
-  NO_FILE_LOCKS:
-    "The file system that holds a consumer's checkpoint does not support locks, so two readers could use the same consumer name at once.",
+  LIVE_NOT_JOINED: 'A reader caught up with a recording, but the live stream is not arriving.',
+  NO_FILE_LOCKS: 'The file system of a checkpoint has no locks, so two readers could share a consumer name.',
   REQUEST_REJECTED: 'A server rejected an invalid or unauthorised request. It continues to serve other requests.',
-  CONTROL_SESSION_CLOSED:
-    'An archive closed the connection (control session) of a client that had not asked to disconnect.',
+  CONTROL_SESSION_CLOSED: 'An archive closed the session of a client that had not asked to disconnect.',
   RETENTION_DELAYED: 'Retention cannot yet delete data that exceeds the retention limits.',
   ENDPOINT_UNAVAILABLE: 'A server failed to open a configured endpoint.',
 
@@ -85,10 +81,9 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
     'At startup, a member or backup found a misconfigured address, such as its own host name resolving to loopback. The `doctor` command runs the same checks before startup.',
   WAITING_FOR_MEMBERS:
     'Startup or an election cannot complete without the members in `memberIds`. There is no sign of data loss.',
-  WAITING_FOR_RESTORE:
-    'This member was restored from a backup, and is waiting for contact with a majority of members restored from the same backup.',
+  WAITING_FOR_RESTORE: 'This member waits for a majority that was restored from the same backup.',
   RESTORE_MISMATCH:
-    'The members that were restored from the same backup as this member cannot form a majority, because too many running voters were not restored from it.',
+    'Too many running voters were not restored from the same backup as this member to leave a majority.',
   MAJORITY_LOST: 'A majority of the voters lost their data. The cluster cannot recover without an operator.',
   NO_INTACT_COPY:
     "This member's data is corrupt. All other voters responded, and none has an intact copy to repair it from.",
@@ -131,16 +126,14 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   SERVICE_LAGGING: 'A service has not applied entries that were committed seconds ago.',
   SNAPSHOT_VERSION_OVERRIDDEN:
     'A member loads data that requires a newer service version, because `aeron.cluster.accept.snapshot.version` allows it.',
-  SERVICE_VERSION_MISMATCH:
-    'A service is applying entries that a different version of the service appended. This is logged as a warning only if the major or minor version differs.',
+  SERVICE_VERSION_MISMATCH: 'A service is applying entries of another major or minor version.',
   SERVICE_UNKNOWN_SESSION: 'The log contains a close event for a session that is not open in the service.',
   SERVICE_NOT_ANNOUNCED: 'A member could not yet announce the deployed version of its typed service to the cluster.',
-  SERVICE_HEAP_SMALL:
-    "The configured limits of a typed service allow its state to grow larger than this member's heap.",
+  SERVICE_HEAP_SMALL: "The limits of a typed service let its state outgrow this member's heap.",
   SERVICE_NEAR_LIMIT: 'A typed service is close to one of its limits.',
 
   // Topics.
-  TOPIC_SETTINGS_DIFFER: 'A topic already exists with settings that differ from those the application specified.',
+  TOPIC_SETTINGS_DIFFER: 'A topic exists with other settings than the application specified.',
   CONSUMER_TAKEN_OVER:
     'Another instance took over an exclusive consumer before the previous instance had stopped cleanly. Messages may be redelivered.',
   MESSAGE_FAILED:

@@ -25,7 +25,7 @@ export const clientSettings = settingsTable(
     aeronDirectoryName: text({
       property: 'aeron.dir',
       isBasic: true,
-      doc: 'Directory of the media driver. By default /dev/shm/aeron-<user> on Linux, and aeron-<user> in the temporary directory elsewhere.',
+      doc: 'Directory of the driver. By default /dev/shm/aeron-<user> on Linux, and aeron-<user> in the temporary directory elsewhere.',
     }),
     driverTimeoutMs: durationInMs({
       property: 'aeron.driver.timeout',
@@ -47,7 +47,7 @@ export const clientSettings = settingsTable(
       property: 'aeron.client.idle.sleep.duration',
       default: '16ms',
       max: '1s',
-      doc: 'How long an idle client sleeps between checks for driver events and timeouts. If the driver supports waking its clients, the client sleeps for at least 1/4 of the keep-alive interval, unless it is woken.',
+      doc: 'How long an idle client sleeps between checks for driver events and timeouts. A client that the driver can wake sleeps for at least 1/4 of the keep-alive interval.',
     }),
     keepAliveIntervalNs: duration({
       default: '500ms',
@@ -66,13 +66,13 @@ export const clientSettings = settingsTable(
     closeLingerDurationNs: duration({
       property: 'aeron.client.close.linger.duration',
       default: '0ns',
-      doc: 'How long `close` waits before it unmaps the shared memory that holds messages (the log buffers).',
+      doc: 'How long `close` waits before it unmaps the log buffers.',
     }),
     preTouchMappedMemory: boolean({
       property: 'aeron.pre.touch.mapped.memory',
       environment: 'AERON_CLIENT_PRE_TOUCH_MAPPED_MEMORY',
       default: false,
-      doc: 'Avoids later page faults by touching every page of a log buffer when it is mapped. Sparse log buffers that `aeronmd` creates are not touched, because that could exceed the memory that the driver has reserved for them.',
+      doc: 'Touches every page of a new log buffer, to avoid later page faults. Sparse log buffers that `aeronmd` creates are exempt, because that could exceed their reserved memory.',
     }),
     enableExperimentalFeatures: ignored(
       boolean({

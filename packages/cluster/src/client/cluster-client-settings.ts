@@ -55,7 +55,7 @@ export const clusterClientSettings = settingsTable(
       property: 'aeron.cluster.egress.stream.id',
       doc:
         'Stream id of messages from the cluster. Unset: 102 if the client has a dedicated port and no `replyEndpoints`, and otherwise a random id. ' +
-        'Clients that share a channel and a stream id are all back pressured by the slowest of those clients.',
+        'Clients that share a channel and a stream id wait for the slowest.',
     }),
     readFromStandby: boolean({
       default: false,
@@ -63,7 +63,7 @@ export const clusterClientSettings = settingsTable(
     }),
     isIngressExclusive: boolean({
       default: true,
-      doc: 'Whether this client sends to the cluster through its own publication. If false, all cluster clients that use the same `Aeron` instance share one publication.',
+      doc: 'Whether this client has its own publication, instead of sharing one with the clients of its `Aeron` instance.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.cluster.message.timeout',

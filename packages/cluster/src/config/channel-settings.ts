@@ -15,7 +15,7 @@ export const channelSettings = settingsTable(
     membersCheck: choice(['endpoints', 'ids'], {
       property: 'aeron.cluster.members.check',
       default: 'endpoints',
-      doc: 'How strictly this member compares its member list with those of its peers. With `endpoints`, the ids and the consensus endpoints must match. With `ids`, only the ids must match. Two members compare only ids if either of them sets `ids`. Use `ids` while you change the address of a Java member. A leader that sets `ids` rejects membership changes.',
+      doc: 'How strictly this member compares its member list with those of its peers. The ids must match, and so must the consensus endpoints, unless either member sets `ids`. Use `ids` while you change the address of a Java member. A leader that sets `ids` rejects membership changes.',
     }),
     memberEndpoints: text({
       property: 'aeron.cluster.member.endpoints',
@@ -57,7 +57,7 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.reply.endpoint',
       check: (endpoint) => (/^([^|,\s]+:[1-9]\d*)?$/.test(endpoint) ? undefined : 'expected host:port'),
       doc:
-        'Lets this member reach clients behind NAT. The value is the `host:port` from which it responds to clients that set `replyEndpoints`. This setting does not work with the Java or C media driver. ' +
+        'The `host:port` from which this member responds to clients behind NAT, which set `replyEndpoints`. This setting does not work with the Java or C media driver. ' +
         "A typed service uses the member's address by default. Unset or empty: the member sends to each client's egress endpoint.",
     }),
     consensusChannel: text({

@@ -66,7 +66,7 @@ export const directorySettings = settingsTable(
     aeronDirectoryName: text({
       property: 'aeron.dir',
       isBasic: true,
-      doc: "Directory of the media driver. Unset: the current user's default directory.",
+      doc: "Directory of the driver. Unset: the current user's default directory.",
     }),
     driverTimeoutMs: durationInMs({
       property: 'aeron.driver.timeout',
@@ -101,7 +101,7 @@ export const directorySettings = settingsTable(
     isAppVersionStrict: boolean({
       property: 'aeron.cluster.app.version.strict',
       default: true,
-      doc: 'Whether a member rejects peers and log entries whose app version has a different minor version. Ignored if an app version validator is set. If false, the member applies such entries, as Java Aeron does, and stops only if their results differ from those that it stored.',
+      doc: 'Whether a member rejects peers and log entries of another minor version. Ignored if an app version validator is set. If false, the member applies such entries, as Java Aeron does, and stops only if their results differ from those that it stored.',
     }),
     acceptedSnapshotVersion: semanticVersion({
       property: 'aeron.cluster.accept.snapshot.version',
@@ -110,11 +110,11 @@ export const directorySettings = settingsTable(
     acceptsChangedCode: boolean({
       property: 'aeron.cluster.accept.changed.code',
       default: false,
-      doc: 'Allows edited service code to replay the log even if its results, schemas or service messages differ from the original run. Use it only for development. `aeron-cluster dev` turns it on.',
+      doc: 'Lets edited code replay the log with other results, schemas or service messages. Use it only for development. `aeron-cluster dev` turns it on.',
     }),
     appVersionValidatorModule: text({
       property: 'aeron.cluster.app.version.validator',
-      doc: 'Decides which app versions are compatible with each other. It names a module (URL, path or package) whose export `createAppVersionValidator` returns an AppVersionValidator. Unset: major versions must be equal.',
+      doc: 'Decides which app versions are compatible. It names a module (URL, path or package) whose export `createAppVersionValidator` returns an AppVersionValidator. Unset: major versions must be equal.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',

@@ -117,7 +117,7 @@ export const operatingSettings = settingsTable(
     rejoinEnabled: boolean({
       property: 'aeron.cluster.rejoin.enabled',
       default: true,
-      doc: 'Whether a member with an empty, corrupt or outdated directory first queries the other members and copies their snapshots. If false, a corrupt member stops, and a member with an empty directory votes immediately, which can lose committed entries.',
+      doc: 'Whether an empty, corrupt or outdated member first queries the others, and copies their snapshots. If false, a corrupt member stops, and a member with an empty directory votes immediately, which can lose committed entries.',
     }),
   },
   'Leadership transfer, retention and disk replacement',

@@ -61,7 +61,7 @@ export const sessionSettings = settingsTable(
       default: 'io.aeron.security.DefaultAuthenticatorSupplier',
       doc:
         'Authenticates clients. It names a module (URL or package) whose export `createAuthenticator` returns an ' +
-        'Authenticator. The default accepts all clients.',
+        'Authenticator. The default accepts all.',
     }),
     authorisationServiceSupplier: text({
       property: 'aeron.cluster.authorisation.service.supplier',

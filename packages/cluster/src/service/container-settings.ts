@@ -55,9 +55,7 @@ const identitySettings = settingsTable(
     }),
     errorHandlerModule: text({
       property: 'aeron.cluster.service.delegating.error.handler',
-      doc:
-        'Module that provides a custom error handler. Its export `createErrorHandler` must return a function `(error, next)`. The function receives each error, and may pass it to `next`, ' +
-        'the default handler. All errors are written to the error log regardless.',
+      doc: 'Module whose export `createErrorHandler` must return a function `(error, next)`. `next` is the default handler. Each error also goes to the error log.',
     }),
     appVersion: directorySettings.rows.appVersion,
     isAppVersionStrict: directorySettings.rows.isAppVersionStrict,
@@ -128,7 +126,7 @@ const executionSettings = settingsTable(
     checksDivergence: boolean({
       property: 'aeron.cluster.service.divergence.check',
       default: true,
-      doc: "Whether members compare hashes of their services' actions to detect divergence. A member that differs from the majority rebuilds its state, and without a majority the cluster stops responding. A member also checks a replay of its log against the hashes that it stored.",
+      doc: 'Whether members detect divergence, by comparing hashes of the actions of their services with each other, and with a replay of the log.',
     }),
     skipPositions: list({
       property: 'aeron.cluster.service.skip.positions',

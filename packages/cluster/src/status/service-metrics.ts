@@ -28,14 +28,14 @@ export const SERVICE_METRICS = {
   consumer_retrying_messages: ['gauge', 'Messages of a consumer that are waiting for a retry.'],
   consumer_delayed_messages: [
     'gauge',
-    'Messages of a consumer that are waiting for their scheduled delivery time. Excludes messages that the workers have not yet reached in the topic.',
+    'Delayed messages that the workers of a consumer have reached, but that are not due.',
   ],
   consumer_done_messages: ['gauge', 'Messages that a consumer has completed: those in its topic minus its lag.'],
   consumer_instances: [
     'gauge',
     'Connected workers of a consumer. For an exclusive consumer, the value is 1 while it has an active instance.',
   ],
-  consumer_dead_letters: ['gauge', 'Dead letters of a consumer that have not been redriven (sent to it again).'],
+  consumer_dead_letters: ['gauge', 'Dead letters of a consumer that have not been redriven.'],
   topic_messages_total: [
     'counter',
     'Messages published to a topic. At most 100 topics are reported. Among the topics of one owner, the largest have priority.',

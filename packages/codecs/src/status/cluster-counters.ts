@@ -61,7 +61,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster recovery:',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Tells the services which snapshots to load, through data attached to the counter. It exists only while a member is starting.',
+    doc: 'Tells the services of a starting member which snapshots to load.',
   },
   SNAPSHOT_COUNT: {
     metric: 'SNAPSHOTS',
@@ -290,7 +290,7 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'ns',
     owner: 'module',
-    doc: 'Estimated time needed to process the requests that the leader has accepted, but that the services have not yet applied. A value near 100 ms means that the services are saturated.',
+    doc: 'Estimated time for the admitted requests that the services have not yet applied. A value near 100 ms means that the services are saturated.',
   },
   REJECTED_MESSAGES: {
     typeId: 10_222,

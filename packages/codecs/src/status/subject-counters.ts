@@ -32,7 +32,7 @@ export const SUBJECT_COUNTERS = {
     owner: 'client',
     kind: 'gauge',
     unit: 'bytes',
-    doc: 'Memory of the messages that wait in a subject publisher for ordered subscriptions.',
+    doc: 'Memory of queued messages for ordered subscriptions.',
   },
   SUBJECT_KEPT_VALUES: {
     typeId: 10_044,
@@ -70,7 +70,7 @@ export const SUBJECT_COUNTERS = {
     owner: 'client',
     kind: 'gauge',
     unit: 'bytes',
-    doc: 'Memory of the messages that wait in a subject publisher for the subscribers with one name.',
+    doc: 'Memory of queued messages for the subscribers with one name.',
   },
   SUBJECT_SUBSCRIBER_DROPPED_MESSAGES: {
     typeId: 10_048,

@@ -42,7 +42,7 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'RECEIVER_PROXY_FAILS',
     label: 'Failed offers to ReceiverProxy',
     kind: 'count',
-    doc: "Commands that overflowed the queue of the driver's receiver. Rises when the receiver thread lacks CPU time.",
+    doc: "Commands that overflowed the queue of the driver's receiver. It rises without enough CPU time.",
   },
   {
     id: 3,
@@ -119,14 +119,14 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'FLOW_CONTROL_OVER_RUNS',
     label: 'Flow control over runs',
     kind: 'count',
-    doc: 'Packets dropped because they are beyond the receiver window. Either the sender ignores flow control, or the sender and the receiver use different window sizes.',
+    doc: 'Packets dropped because they are beyond the receiver window. The sender ignores flow control, or uses another window size.',
   },
   {
     id: 14,
     name: 'INVALID_PACKETS',
     label: 'Invalid packets',
     kind: 'count',
-    doc: 'Received datagrams that are not Aeron frames. A rising value suggests that another application is sending to the port.',
+    doc: 'Received datagrams that are not Aeron frames. Another application may be sending to the port.',
   },
   {
     id: 15,

@@ -130,7 +130,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'alias',
     kind: text(),
     sides: 'PSD',
-    doc: 'Descriptive name of the channel, for users and tools. It does not affect behaviour.',
+    doc: 'Name of the channel for users and tools.',
   },
   congestionControl: { name: 'cc', kind: text(), sides: 'S', doc: 'Congestion control: static or cubic.' },
   flowControl: {
@@ -169,7 +169,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'group',
     kind: inferableBoolean(),
     sides: 'S',
-    doc: 'Whether the receiver is part of a group whose receivers are likely to lose the same packets. This affects the NAK delay.',
+    doc: 'Whether a receiver belongs to a group that tends to lose the same packets. This affects the NAK delay.',
   },
   rejoin: {
     name: 'rejoin',

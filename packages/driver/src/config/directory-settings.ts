@@ -28,7 +28,7 @@ export const directorySettings = settingsTable(
     dirWarnIfExists: boolean({
       property: 'aeron.dir.warn.if.exists',
       default: false,
-      doc: 'Prints a warning to stderr if the driver directory already exists at startup. The warning includes the age of the last driver heartbeat.',
+      doc: 'Warns if the driver directory exists at startup, with the age of its last heartbeat.',
     }),
     dirDeleteOnStart: boolean({
       property: 'aeron.dir.delete.on.start',
@@ -113,7 +113,7 @@ export const cncSettings = settingsTable(
       min: '1m',
       max: '500m',
       check: (length) => (length % 128 === 0 ? undefined : 'must be a multiple of 128, the length of a counter'),
-      doc: 'Length of the counter values buffer. Each counter uses 128 bytes in this buffer, and another 512 bytes for its metadata.',
+      doc: 'Length of the counter values buffer. Each counter uses 128 bytes of it, and 512 bytes of metadata.',
     }),
     errorBufferLength: size({
       property: 'aeron.error.buffer.length',
@@ -144,12 +144,12 @@ export const cncSettings = settingsTable(
       min: '4k',
       max: '1g',
       check: powerOfTwoProblem,
-      doc: 'Page size. The lengths of the driver files are rounded up to a multiple of this size.',
+      doc: 'Page size, to which file lengths are rounded up.',
     }),
     performStorageChecks: boolean({
       property: 'aeron.perform.storage.checks',
       default: true,
-      doc: 'Keeps the log buffers within the free space of the file system and within a memory limit. If this is disabled, a process crashes when it writes to a sparse log buffer and no space is left.',
+      doc: 'Keeps the log buffers within the free space of the file system and within a memory limit. Otherwise a write to a sparse log buffer crashes the process when no space is left.',
     }),
     lowStorageWarningThreshold: size({
       property: 'aeron.low.file.store.warning.threshold',

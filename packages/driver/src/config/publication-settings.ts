@@ -67,7 +67,7 @@ export const publicationSettings = settingsTable(
     closeTimeoutNs: duration({
       property: 'aeron.driver.close.timeout',
       default: '3s',
-      doc: 'How long `close` waits for published messages to reach receivers and be read by local subscribers. The driver waits only for Node clients, not for Java or C clients. `close` does not wait in INVOKER mode.',
+      doc: 'How long `close` waits for published messages to reach receivers and be read by local subscribers. The driver waits only for Node clients. `close` does not wait in INVOKER mode.',
     }),
     publicationUnblockTimeoutNs: duration({
       property: 'aeron.publication.unblock.timeout',
@@ -111,7 +111,7 @@ export const publicationSettings = settingsTable(
     retransmitUnicastDelayNs: duration({
       property: 'aeron.retransmit.unicast.delay',
       default: '0ns',
-      doc: 'How long a sender waits before it retransmits data that a receiver has requested with a NAK.',
+      doc: 'Delay between a NAK and its retransmit.',
     }),
     retransmitUnicastLingerNs: duration({
       property: 'aeron.retransmit.unicast.linger',

@@ -72,7 +72,7 @@ export const socketSettings = settingsTable(
         'io.aeron.driver.DefaultSendChannelEndpointSupplier': 'default',
         'io.aeron.driver.ext.DebugSendChannelEndpointSupplier': 'debug',
       },
-      doc: 'Enables simulated packet loss on publications, for tests. With `debug`, datagrams are dropped as specified by the `aeron.debug.send.*` settings.',
+      doc: 'For tests, `debug` drops datagrams of publications by the `aeron.debug.send.*` settings.',
     }),
     receiveChannelEndpointSupplier: choice(['default', 'debug'], {
       property: 'aeron.ReceiveChannelEndpoint.supplier',
@@ -81,7 +81,7 @@ export const socketSettings = settingsTable(
         'io.aeron.driver.DefaultReceiveChannelEndpointSupplier': 'default',
         'io.aeron.driver.ext.DebugReceiveChannelEndpointSupplier': 'debug',
       },
-      doc: 'Enables simulated packet loss on subscriptions, for tests. With `debug`, datagrams are dropped as specified by the `aeron.debug.receive.*` settings.',
+      doc: 'For tests, `debug` drops datagrams of subscriptions by the `aeron.debug.receive.*` settings.',
     }),
     outgoingInterceptors: list({
       property: 'aeron.udp.channel.outgoing.interceptors',

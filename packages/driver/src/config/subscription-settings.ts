@@ -19,7 +19,7 @@ export const subscriptionSettings = settingsTable(
       isClamped: true,
       default: '200ms',
       min: '1us',
-      doc: 'Maximum interval between the status messages with which a receiver reports its progress to the sender.',
+      doc: 'Maximum interval between status messages.',
     }),
     imageLivenessTimeoutNs: duration({
       property: 'aeron.image.liveness.timeout',
@@ -49,7 +49,7 @@ export const subscriptionSettings = settingsTable(
       uriParameter: 'group',
       default: 'infer',
       aliases: { INFER: 'infer', FORCE_TRUE: 'true', FORCE_FALSE: 'false' },
-      doc: 'Whether a receiver is treated as part of a group whose receivers are likely to lose the same packets. This affects the NAK delay. With `infer`, multicast and multi-destination channels are groups.',
+      doc: 'Whether a receiver belongs to a group that tends to lose the same packets. This affects the NAK delay. With `infer`, multicast and multi-destination channels are groups.',
     }),
     receiverGroupTag: int64({
       property: 'aeron.receiver.group.tag',
@@ -87,7 +87,7 @@ export const subscriptionSettings = settingsTable(
     nakUnicastAllGaps: boolean({
       property: 'aeron.driver.nak.unicast.all.gaps',
       default: true,
-      doc: 'Whether a unicast receiver requests the retransmission of all gaps in a stream at once. Otherwise it requests one gap at a time, like Java Aeron.',
+      doc: 'Whether a unicast receiver requests all gaps at once, instead of one at a time like Java Aeron.',
     }),
     nakMulticastGroupSize: integer({
       property: 'aeron.nak.multicast.group.size',

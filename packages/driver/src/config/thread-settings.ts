@@ -42,7 +42,7 @@ export const threadSettings = settingsTable(
     }),
     suppliersModule: text({
       property: 'aeron.driver.suppliers.module',
-      doc: 'Replaces parts of the driver with your own code. The value is the package name, URL or path of a module that exports `suppliers`. A relative path must start with `./`. See `DriverSuppliers`.',
+      doc: 'Replaces parts of the driver by a module (package, URL or path) that exports `suppliers`. A relative path must start with `./`. See `DriverSuppliers`.',
     }),
     conductorIdleStrategy: idleStrategySetting('aeron.conductor.idle.strategy', 'wake', 'the conductor thread'),
     conductorIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.conductor.idle.strategy'),

@@ -14,14 +14,14 @@ export const FINDING_CODES = {
   PATH_CONGESTED:
     'A stream is sent more slowly than its publisher offers, because the link to a host is full, or keeps losing packets.',
   NOT_CONNECTED: 'A publisher has no subscriber.',
-  LOSS: 'The network is losing packets, so the driver must retransmit them. With fewer than 10 NAKs, this finding is only a notice.',
+  LOSS: 'The network is losing packets, so the driver must retransmit them. Below 10 NAKs, this is only a notice.',
   GAP_OPEN: 'A stream is stalled, because lost data has still not arrived after 2 s.',
   LARGE_DATAGRAMS_DROPPED:
     'A stream is stalled, because the network drops its large packets. The finding names the `mtu` that you should use.',
   SHORT_SENDS: 'The operating system failed to send some packets.',
   CLIENT_TIMEOUTS: 'The driver disconnected a client that crashed or stopped responding.',
   LOSS_GAP_FILLS: 'A subscription with `reliable=false` skipped lost data.',
-  UNBLOCKED_PUBLICATIONS: 'The driver skipped a message that a publisher started writing but never finished.',
+  UNBLOCKED_PUBLICATIONS: 'The driver skipped a message that its publisher never finished.',
   INVALID_PACKETS: 'The driver received packets that are not valid Aeron packets.',
   SLOW_CYCLE: 'A driver thread took unusually long for one duty cycle, which delays messages.',
   ERROR_LOGGED: 'A driver, an archive or a cluster member wrote an error to its error log.',
@@ -39,13 +39,11 @@ export const FINDING_CODES = {
     'A cluster member has stopped while its driver runs. This is critical unless the visible members have a quorum.',
   MEMBER_DISK_FULL: 'A cluster member has less free disk space than `aeron.cluster.storage.reserve.bytes`.',
   ELECTION: 'A cluster member is taking part in a leader election.',
-  MEMBER_UNREACHABLE:
-    'The cluster leader has had no contact with a member for 3 s. That member is down, paused or partitioned.',
+  MEMBER_UNREACHABLE: 'The cluster leader has had no contact with a member for 3 s. It is down, paused or partitioned.',
   MEMBER_BEHIND: 'For 2 s, a follower has lagged behind the leader by more than the cluster commits in a second.',
-  COMMIT_STALLED:
-    'A cluster member has new log entries, but cannot commit them yet, because too few members have acknowledged storing them.',
+  COMMIT_STALLED: 'A cluster member has new log entries, which too few members have acknowledged.',
   CONSUMER_STUCK:
-    'A consumer is stuck. Either no instance of it is running and a message has waited 10 s, or it completes no messages and a message has waited a minute. The tool lists this finding first, unless the cluster has a critical problem.',
+    'A consumer is stuck. Either no instance of it is running and a message has waited 10 s, or it completes no messages and a message has waited a minute. It is listed first, unless the cluster has a critical problem.',
   CONSUMER_BEHIND:
     'A consumer is making progress, but a message has waited 5 minutes for delivery. Retry delays and scheduled delays do not count.',
   DEAD_LETTERS: 'A consumer has messages that failed permanently and became dead letters.',

@@ -56,12 +56,12 @@ export const archiveClientSettings = settingsTable(
     }),
     controlMtuLength: size({
       property: 'aeron.archive.control.mtu.length',
-      doc: "MTU of archive requests and responses. The channel can override it. Defaults to the media driver's MTU.",
+      doc: "MTU of archive requests and responses. The channel can override it. Defaults to the driver's MTU.",
     }),
     reconnectTimeoutNs: duration({
       property: 'aeron.archive.client.reconnect.timeout',
       default: '30s',
-      doc: 'Timeout for reconnecting to the archive or the media driver. When it expires, message iterators fail, and so do calls that were given no timeout. A recovering publication survives any shorter outage. It also limits how long `extendRecording` waits for the recording to stop.',
+      doc: 'Timeout for reconnecting to the archive or the driver. When it expires, message iterators fail, and so do calls that were given no timeout. A recovering publication survives any shorter outage. It also limits how long `extendRecording` waits for the recording to stop.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',
