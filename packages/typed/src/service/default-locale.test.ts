@@ -23,6 +23,7 @@ const ZONED: (() => unknown)[] = [
   () => [late().toLocaleString('de'), late().toLocaleDateString('de'), late().toLocaleTimeString('de')],
   () => [new Intl.DateTimeFormat('de').format(late()), Intl.DateTimeFormat().resolvedOptions().timeZone],
   () => Temporal.Now.timeZoneId(),
+  () => Temporal.Instant.fromEpochMilliseconds(0).toLocaleString('de'),
   ...['2027-01-05T10:00', '2027-01-05 10:00:01.5', 'Jan 5 2027', '1/5/2027 1:00 PM', '5 Oct 2027 10:00'].map(
     (text) => () => [Date.parse(text), new Date(text).getTime()],
   ),
@@ -63,11 +64,25 @@ it("a handler does not have the member's locale", () => {
     import { guardLocale } from ${JSON.stringify(join(__dirname, 'default-locale.ts'))};
     let isActive;
     guardLocale(() => isActive);
-    const read = () => [1.5.toLocaleString(), new Intl.NumberFormat().format(1.5), 'ä'.localeCompare('z')];
+    const read = () => [
+      [1.5.toLocaleString(), new Intl.NumberFormat().format(1.5), 'ä'.localeCompare('z')],
+      [[], 'default', 'de'].map((locales) => 1.5.toLocaleString(locales)),
+      Temporal.PlainDate.from('2027-01-05').toLocaleString(),
+    ].flat();
     console.log(JSON.stringify([true, false].map((value) => ((isActive = value), read()))));`;
   const options = { env: { ...env, LC_ALL: 'sv_SE' }, encoding: 'utf8' } as const;
   expect(JSON.parse(execFileSync(process.execPath, ['--input-type=module', '-e', script], options))).toEqual([
-    ['1.5', '1.5', -1],
-    ['1,5', '1,5', 1],
+    ['1.5', '1.5', -1, '1.5', '1.5', '1,5', '1/5/2027'],
+    ['1,5', '1,5', 1, '1,5', '1,5', '1,5', '2027-01-05'],
   ]);
+});
+
+it("a handler does not have the member's rules for case", () => {
+  const script = `
+    import { guardLocale } from ${JSON.stringify(join(__dirname, 'default-locale.ts'))};
+    const before = 'IŞ'.toLocaleLowerCase();
+    guardLocale(() => true);
+    console.log(before, 'IŞ'.toLocaleLowerCase(), 'iğ'.toLocaleUpperCase());`;
+  const options = { env: { ...env, LC_ALL: 'tr_TR' }, encoding: 'utf8' } as const;
+  expect(execFileSync(process.execPath, ['--input-type=module', '-e', script], options)).toBe('ış iş IĞ\n');
 });

@@ -24,7 +24,9 @@ export function utcDateArguments(args: unknown[]): unknown[] {
   return args.length > 1 ? [Date.UTC(...(args as [number]))] : args.map(inUtc);
 }
 
-function withLocale([locales = LOCALE, options]: unknown[], hasZone: boolean): unknown[] {
+function withLocale([given, options]: unknown[], hasZone: boolean): unknown[] {
+  // An empty list or an unknown locale, such as 'default', would fall back to the member's.
+  const locales = given === undefined ? LOCALE : [...Intl.getCanonicalLocales(given as string), LOCALE];
   const { timeZone = 'UTC' } = Object(options) as { timeZone?: unknown };
   return [locales, hasZone ? { ...(options as object), timeZone } : options];
 }
@@ -56,8 +58,14 @@ export function guardLocale(isActive: () => boolean): void {
   for (const name of ['toLocaleString', 'toLocaleDateString', 'toLocaleTimeString']) {
     replace(prototype, name, (date, args, real) => Reflect.apply(real, date, withLocale(args, true)));
   }
-  for (const owner of [Number.prototype, BigInt.prototype]) {
-    replace(owner, 'toLocaleString', (number, args, real) => Reflect.apply(real, number, withLocale(args, false)));
+  const temporalTypes = Object.getOwnPropertyNames(globalThis.Temporal ?? {}).filter((name) => name !== 'Now');
+  for (const type of [Number, BigInt, ...temporalTypes.map((name) => Reflect.get(Temporal, name))]) {
+    replace(type.prototype, 'toLocaleString', (value, args, real) =>
+      Reflect.apply(real, value, withLocale(args, type.name === 'Instant')),
+    );
+  }
+  for (const name of ['toLocaleLowerCase', 'toLocaleUpperCase']) {
+    replace(String.prototype, name, (text, args, real) => Reflect.apply(real, text, withLocale(args, false)));
   }
   replace(String.prototype, 'localeCompare', (text, [other, ...args], real) =>
     Reflect.apply(real, text, [other, ...withLocale(args, false)]),
