@@ -11,7 +11,7 @@ import { GROUPS, WORDING } from './targets.mjs';
 const PRODUCT = /^packages\/[^/]+\/src\/(?!(.*\/)?(generated|testing|fixtures)\/).*(?<!\.test|\.d)\.ts$/;
 /** Each mutant gets the quickest of the tests that reach it, as many as take this long together. */
 const TEST_BUDGET_MS = 3000;
-/** Without mutants, the tests of a file may take this long. The remaining ones are left out, unless a file is named. */
+/** Without mutants, the tests of a file may take this long. The remaining ones are left out. */
 const FILE_BUDGET_MS = 15_000;
 const MAX_CODE_LENGTH = 100;
 
@@ -39,7 +39,8 @@ export async function mutateChanges(commit, paths) {
   const group = {
     testPaths,
     testsByFile,
-    testBudgetMs: TEST_BUDGET_MS,
+    // Test files are named to check the survivors, so no test is left out then.
+    testBudgetMs: namedTests.length > 0 ? Number.MAX_SAFE_INTEGER : TEST_BUDGET_MS,
     fileBudgetMs: namedTests.length > 0 ? undefined : FILE_BUDGET_MS,
     excludedMutations: WORDING,
   };
