@@ -294,7 +294,8 @@ function withAllStoppedMembers(cause: Finding, cluster: Cluster): Finding {
   const [fatal] = stopped.flatMap(({ driver }) => fatalErrorOf(driver) ?? []);
   const reason = fatal === undefined ? '' : ` One of them logged: ${headlineOf(fatal)}`;
   const text = `Members ${ids.join(', ')} of cluster ${stopped[0]?.member.clusterId} are down.${reason}`;
-  const advice = `Read their logs, and start them again. ${retirementAdviceOf(stopped.map(({ member }) => member))}`;
+  const servers = stopped.flatMap(({ driver, member }) => [member, ...driver.archives.filter(({ stop }) => stop)]);
+  const advice = `Read their logs, and start them again. ${retirementAdviceOf(servers)}`;
   return { ...cause, memberIds, text, advice, symptoms: [original, ...symptoms] };
 }
 

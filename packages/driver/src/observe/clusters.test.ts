@@ -59,6 +59,18 @@ it.each<[string, (string | null)[], number[], string[][]]>([
   expect(groupIntoClusters(drivers).map(({ nodes }) => nodes.map(({ driver }) => driver.id))).toEqual(expected);
 });
 
+it.each([
+  [[0, 1, 2], 1],
+  [[0, 0, 1, 2], 4],
+])('stopped members with the ids %j form %i clusters', (memberIds, count) => {
+  const drivers = memberIds.map((memberId, id) => ({
+    id: `${id}`,
+    status: 'stopped',
+    members: [{ clusterId: 0, incarnationId: null, memberId }],
+  }));
+  expect(groupIntoClusters(drivers as unknown as DriverState[])).toHaveLength(count);
+});
+
 /**
  * Each member is a role or its lower case if it is down, and a term. With `!` it is not ready, and with `?` it is in
  * an election. A leader lists the members 0 to 2.

@@ -48,14 +48,14 @@ export interface Cluster {
  * Groups the members into clusters. Most clusters have the cluster id 0, so the incarnation id is used to tell them
  * apart.
  *
- * Java members have no incarnation id. If two Java members have the same member id, it is unknown which members belong
- * together, and each is shown alone.
+ * Java members have no incarnation id, nor have members that stopped before they were seen. If two of them have the
+ * same member id, it is unknown which members belong together, and each is shown alone.
  */
 export function groupIntoClusters(drivers: readonly DriverState[]): Cluster[] {
   const all = drivers.flatMap((driver) => driver.members.map((member) => ({ driver, member })));
   return [...Map.groupBy(all, ({ member }) => [member.clusterId, incarnationOf(member, all) ?? []].flat().join('-'))]
     .flatMap(([key, nodes]) => {
-      const ids = nodes.filter(isUp).flatMap(({ member }) => member.memberId ?? []);
+      const ids = (nodes.some(isUp) ? nodes.filter(isUp) : nodes).flatMap(({ member }) => member.memberId ?? []);
       const isAmbiguous = !key.includes('-') && new Set(ids).size < ids.length;
       return isAmbiguous ? [...Map.groupBy(nodes, ({ driver }) => `${key}-${driver.id}`)] : [[key, nodes] as const];
     })

@@ -51,7 +51,7 @@ export function diagnoseStoppedDriver(driver: DriverState, clusters: readonly Cl
     reportedCode: fatal?.codes[0],
     severity,
     text: sentences.flat().join(' '),
-    advice: adviceOf(isPlanned, members, severity),
+    advice: adviceOf(isPlanned, members, severity, driver.archives),
     ...(members[0] && { clusterId: members[0].clusterId, memberIds: [members[0].memberId] }),
   };
 }
@@ -121,11 +121,17 @@ function severityOfDownMember(member: MemberState, clusters: readonly Cluster[])
   return isRetired(member, cluster) ? 'notice' : 'warning';
 }
 
-function adviceOf(isPlanned: boolean, members: readonly MemberState[], severity: Severity): string {
+function adviceOf(
+  isPlanned: boolean,
+  members: readonly MemberState[],
+  severity: Severity,
+  archives: readonly ArchiveState[] = [],
+): string {
+  const retirement = retirementAdviceOf([...members, ...archives]);
   const restart = isPlanned ? 'Start it again' : 'Read its error log. If the process exited, restart it';
   return members.length > 0 && severity !== 'notice'
-    ? `${restart}. Keep the other members running.${severity === 'critical' ? ` ${retirementAdviceOf(members)}` : ''}`
-    : `${restart}, or delete its directory if you no longer need it.`;
+    ? `${restart}. Keep the other members running.${severity === 'critical' ? ` ${retirement}` : ''}`
+    : `${restart}. ${retirement}`;
 }
 
 function downText(member: MemberState): string {

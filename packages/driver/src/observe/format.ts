@@ -2,6 +2,7 @@
 /** Formats quantities and names for display. */
 import { formatBytes } from '@aeron/base/internal-human-format';
 import {
+  type ArchiveState,
   type ClientState,
   type DriverState,
   type MemberState,
@@ -36,10 +37,10 @@ export function describeMember({ memberId }: Pick<MemberState, 'memberId'>): str
   return `Member ${memberId ?? '?'}`;
 }
 
-/** A member that has stopped stays a finding until it runs again, so the advice says how to end that. */
-export function retirementAdviceOf(members: readonly MemberState[]): string {
-  const directories = members.flatMap(({ directory }) => directory ?? []).join(', ');
-  return `If you no longer need the cluster, delete ${directories || 'its directories'}.`;
+/** A server that has stopped stays a finding until it runs again, so the advice says how to end that. */
+export function retirementAdviceOf(servers: readonly (MemberState | ArchiveState)[]): string {
+  const directories = servers.flatMap(({ directory }) => directory ?? []).join(', ');
+  return `If you no longer need the data, delete ${directories || 'its directory'}.`;
 }
 
 const MAX_NAMED_STREAMS = 5;
