@@ -126,9 +126,28 @@ export function messageLine({ offset, timeMs, key, id, headers, value }: Message
 
 export function topicTable(topics: readonly TopicInfo[]): string[] {
   const rows = topics.map(
-    ({ name, firstOffset, nextOffset, lostCount, bytes, maxAgeMs, maxBytes, keepUnread, encoding, owner, access }) => [
+    ({
       name,
-      lostCount === 0 ? nextOffset - firstOffset : `${nextOffset - firstOffset - lostCount}, and ${lostCount} lost`,
+      firstOffset,
+      nextOffset,
+      lostCount,
+      delayedCount,
+      bytes,
+      maxAgeMs,
+      maxBytes,
+      keepUnread,
+      encoding,
+      owner,
+      access,
+    }) => [
+      name,
+      [
+        nextOffset - firstOffset - lostCount,
+        lostCount ? `${lostCount} lost` : [],
+        delayedCount ? `${delayedCount} delayed` : [],
+      ]
+        .flat()
+        .join(', and '),
       nextOffset,
       formatBytes(bytes),
       maxAgeMs === null ? '-' : formatDuration(maxAgeMs),
