@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import { isAeronError } from '@aeron/core';
 import { defineService, table } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
@@ -97,6 +98,9 @@ describe('an upgrade', () => {
       await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
       expect(node.errors.join()).toMatch(/version 2 will never be activated.*a bug/);
       expect([(await client.status()).version, await client.balance('a')]).toEqual([1, 999n]);
+      deploy(node, broken.upgrade({ version: 3 }));
+      await cluster.until(() => node.errors.some((error) => isAeronError(error, 'CONFIGURATION')));
+      expect(node.errors.at(-1)).toMatchObject({ fields: { version: 3, failedVersion: 2 } });
       deploy(node, bankV1.upgrade({ version: 3 }));
       await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
       expect(await client.status()).toMatchObject({ version: 3, failedVersion: 2 });

@@ -25,7 +25,7 @@ import { Announcer, type MemberCredentials } from './announcer.ts';
 import { AuditLog } from './audit-log.ts';
 import { Observer } from './observer.ts';
 import { Requests } from './requests.ts';
-import { loadState, NO_VERSION, nextVersion } from './versions.ts';
+import { loadState, NO_VERSION, nextVersion, reportBlockedVersion } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
 /** The maximum message length that a term length of 1 MiB allows. */
@@ -82,6 +82,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
      */
     const scheduleBackgroundWork = (needsSnapshot: boolean): void => {
       const next = nextVersion(rules, state);
+      reportBlockedVersion(rules, state, cluster);
       let nextSnapshotRequestNs = Number.NEGATIVE_INFINITY;
       isSnapshotNeeded ||= needsSnapshot;
       service.doBackgroundWork = (nowNs) => {

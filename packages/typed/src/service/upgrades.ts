@@ -149,7 +149,7 @@ export class Upgrades {
     const { version } = executor.rules;
     const execution = yield* executor.migrate();
     announcements.clear();
-    const consequence = `version ${version} will never be activated; deploy a fix with a higher version number. The migration failed`;
+    const consequence = `version ${version} will never be activated, nor any that builds on it; fix it, and give it a higher number. The migration failed`;
     if (this.#dependencies.replies.recordAnyError(execution, consequence)) {
       this.#activateVersion(executor, schemaHash);
     } else {

@@ -2,7 +2,7 @@
 /** Decides which version of the service applies. A member without it stops, as other code would give another state. */
 
 import type { Cluster } from '@aeron/cluster';
-import { AgentTerminationError } from '@aeron/core';
+import { AgentTerminationError, ConfigurationError } from '@aeron/core';
 import { type MessageText, printable, withFields } from '@aeron/core/internal';
 import {
   type Announcement,
@@ -45,6 +45,16 @@ export function nextVersion(newest: Rules, { supportedLevels, scalars }: Service
   }
   const { version, needsActivation } = next;
   return { fromVersion, version, schemaHash: schemaHashOf(next), needsActivation, featureLevel };
+}
+
+/** Reports code whose newest version can never start, because it builds on one whose migration has failed. */
+export function reportBlockedVersion(newest: Rules, { scalars }: ServiceState, { context }: Cluster): void {
+  const next = versionsOf(newest).find(({ version }) => version > scalars.version);
+  if (next !== undefined && next !== newest && next.version <= scalars.failedVersion) {
+    const details = withFields`version=${newest.version} failedVersion=${next.version}`;
+    const text = withFields`a service version builds on one whose migration failed, so it never starts: ${details}. Replace the failed version with a fixed one that has a higher number`;
+    context.onError(new ConfigurationError(text));
+  }
 }
 
 /** Returns the announcements that contain a service version, and omits those that contain only a feature level. */
