@@ -64,7 +64,9 @@ it("shows an archive's outage, the gap with names and times, and an archive that
   const { directory, traffic } = await startTraffic();
   const startArchive = () => viewer.startApplication('archive', directory, join(root, 'archive'));
   const first = await startArchive();
-  const client = await ArchiveClient.connect({ aeron: await traffic.client('robot'), errorHandler: () => undefined });
+  const errors: string[] = [];
+  const errorHandler = ({ message }: Error) => void errors.push(message);
+  const client = await ArchiveClient.connect({ aeron: await traffic.client('robot'), errorHandler });
   const gaps: RecordingGap[] = [];
   const options = { name: 'run-1', waitForArchive: false, onGap: (gap: RecordingGap) => void gaps.push(gap) };
   const { publication } = await client.addRecordedPublication('aeron:ipc', 1, options);
@@ -80,7 +82,10 @@ it("shows an archive's outage, the gap with names and times, and an archive that
   const { position } = publication;
   const second = await startArchive();
   const outageGap = () => gaps.find((each) => each.toPosition >= position);
-  const { fromPosition, toPosition, recordingId } = await until(outageGap, 'a gap');
+  const { fromPosition, toPosition, recordingId } = await until(
+    outageGap,
+    () => `a gap after ${position}: ${JSON.stringify({ gaps, now: publication.position, errors })}`,
+  );
   const gap = formatBytes(toPosition - fromPosition);
   await viewer.sees(/warning Archive \d+ has a gap of .* in its recordings of stream 1/, viewer.findings);
   await viewer.sees(

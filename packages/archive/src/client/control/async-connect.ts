@@ -40,8 +40,8 @@ import { requiredVersion } from './legacy-archives.ts';
 export class AsyncConnect {
   readonly #aeron: Aeron;
   readonly #config: ArchiveClientConfig;
-  readonly #streams: ControlStreams;
   readonly #connectResponseTimeoutNs: number;
+  #streams: ControlStreams;
   #deadlineNs: number;
   /** The steps reached so far. Only a new step restarts the timeout, so repeated challenges can't prolong the wait. */
   readonly #reachedSteps = new Set<ConnectStep>(['ADD_STREAMS']);
@@ -129,6 +129,11 @@ export class AsyncConnect {
       this.#handshake ??= new Handshake(this.#config, new ArchiveProxy(publication), subscription);
       if (this.#handshake.poll(() => this.#aeron.nextCorrelationId())) {
         this.#openSession(this.#handshake, subscription);
+      } else if (this.#handshake.hasLocalArchiveGone) {
+        // Its successor gets new streams, because a response publication with this session id may still linger.
+        this.#streams.close();
+        this.#streams = new ControlStreams(this.#aeron, this.#config);
+        this.#handshake = undefined;
       }
     }
   }
@@ -320,17 +325,15 @@ class Handshake {
         if (this.#rejection !== undefined) {
           throw this.#rejection;
         }
-        if (this.step !== 'DONE' && this.#hasLocalArchiveGone) {
-          this.step = 'AWAIT_PUBLICATION_CONNECTED'; // its successor gets a new request
-        }
         return this.step === 'DONE';
     }
   }
 
   /** Over a network, a publication is also unconnected while an archive that will still respond is paused. */
-  get #hasLocalArchiveGone(): boolean {
+  get hasLocalArchiveGone(): boolean {
     const { isConnected, rejection, channel } = this.proxy.publication;
-    return !isConnected && rejection === undefined && ChannelUri.parse(channel).isIpc;
+    const hasAsked = this.step !== 'AWAIT_PUBLICATION_CONNECTED';
+    return hasAsked && !isConnected && rejection === undefined && ChannelUri.parse(channel).isIpc;
   }
 
   #sendConnectRequest(correlationId: number): void {

@@ -88,6 +88,28 @@ it.each(['stopped', 'killed'])('starts without an archive that is %s, and has th
   await fixture.settle(archive.close());
 });
 
+it('reconnects at once if a stopping archive has taken its request, and left a response publication', async () => {
+  const { fixture, archive, gaps, start } = await open();
+  const { publication } = await fixture.settle(start('match'));
+  const { channels, settings } = archive.config;
+  await fixture.stopArchive();
+  publication.offer('missed');
+  await fixture.until(() => archive.session === undefined);
+  await fixture.advance(500);
+  const stopping = fixture.connect();
+  const requests = await fixture.settle(stopping.addSubscription(channels.request, settings.controlRequestStreamId));
+  await fixture.advance(200);
+  const sessionIds: number[] = [];
+  requests.poll((_, __, ___, header) => void sessionIds.push(header.sessionId), 100);
+  const responseChannel = `aeron:ipc?session-id=${Math.max(...sessionIds)}`;
+  await fixture.settle(stopping.addExclusivePublication(responseChannel, settings.controlResponseStreamId));
+  requests.close();
+  await fixture.advance(100);
+  await fixture.startArchive();
+  await fixture.advance(2000);
+  expect(gaps).toHaveLength(1);
+});
+
 it('starts without an archive that has been down for longer than the reconnect timeout', async () => {
   const { fixture, archive, gaps, start, replay } = await open();
   await fixture.stopArchive();
