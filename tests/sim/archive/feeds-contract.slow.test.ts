@@ -35,8 +35,16 @@ class Reading {
   readonly numbers: number[] = [];
   hasGap = false;
   failure: unknown;
+  readonly #sent: readonly Sent[];
+  /** The recording at which a run started, if that run failed before the application had read any message. */
+  #failedStartId = Infinity;
+
+  constructor(sent: readonly Sent[]) {
+    this.#sent = sent;
+  }
 
   async run(messages: AsyncIterable<{ text(): string; skippedBytes: number }>, onMessage = () => {}): Promise<void> {
+    const oldestId = this.#sent.find(({ isDeleted }) => !isDeleted)?.recordingId ?? 0;
     try {
       for await (const message of messages) {
         this.numbers.push(Number(message.text()));
@@ -44,18 +52,22 @@ class Reading {
         onMessage();
       }
     } catch (error) {
-      this.failure = (error as Error).name === 'AbortError' ? this.failure : error;
+      if ((error as Error).name !== 'AbortError') {
+        this.failure = error;
+        this.#failedStartId = this.numbers.length === 0 ? Math.min(this.#failedStartId, oldestId) : this.#failedStartId;
+      }
     }
   }
 
-  check(sent: readonly Sent[]): void {
+  check(): void {
     const { numbers } = this;
+    const sent = this.#sent;
     expect(new Set(numbers).size).toBe(numbers.length);
     for (const recording of Map.groupBy(numbers, (each) => sent[each]?.recordingId).values()) {
       expect(recording).toEqual(recording.toSorted((a, b) => a - b));
     }
     // A new reader starts with the oldest recording that is stored.
-    const firstId = Math.min(...numbers.map((each) => sent[each]?.recordingId as number));
+    const firstId = Math.min(this.#failedStartId, ...numbers.map((each) => sent[each]?.recordingId as number));
     const missing = sent.filter(
       (each, number) => !numbers.includes(number) && !(each.isDeleted && each.recordingId < firstId),
     );
@@ -87,7 +99,7 @@ async function check(operations: readonly Operation[], source: string | number):
   /** The last recording of each slot. */
   const lastIds = new Map<number, number>();
   const sent: Sent[] = [];
-  const [consumed, replayed] = [new Reading(), new Reading()];
+  const [consumed, replayed] = [new Reading(sent), new Reading(sent)];
   const ended = new AbortController();
   let checkpoint: Checkpoint | undefined;
   let running: { readonly stop: AbortController; readonly done: Promise<void> } | undefined;
@@ -145,11 +157,16 @@ async function check(operations: readonly Operation[], source: string | number):
   await toggleConsumer();
   ended.abort();
   await fixture.settle(replaying);
-  consumed.check(sent);
-  replayed.check(sent);
+  consumed.check();
+  replayed.check();
 }
 
 it('the readers of a feed agree with their model', async () => {
   const operations = fc.array(operation, { minLength: 4, maxLength: 24, size: 'max' });
   await fc.assert(fc.asyncProperty(operations, fc.constantFrom<string | number>(NAME, 0), check), { numRuns: 25 });
+});
+
+it('a new consumer whose first recording is deleted as it starts agrees with the model', async () => {
+  const publish = { type: 'publish', slot: 0, extends: false } as const;
+  await check([publish, { type: 'close', slot: 0 }, publish, { type: 'toggleConsumer' }, { type: 'retain' }], NAME);
 });
