@@ -1,15 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Datagrams of all kinds from anyone, handed to a receiver by the thousand: it must count, bound and survive them. */
 
-import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { seedOf } from '../../../../tests/support/seed.ts';
-import { FuzzSocket, MAX_PENDING_DATAGRAMS, pushMutated, randomReceiverDatagram } from '../testing/datagram-fuzz.ts';
-import { dataFrame, MS, payloadOf, ReceiverHarness, TERM_LENGTH } from '../testing/receiver-harness.ts';
+import {
+  BUSY_SESSION_COUNT,
+  FuzzSocket,
+  MAX_PENDING_DATAGRAMS,
+  pushMutated,
+  randomReceiverDatagram,
+  setupDatagram,
+} from '../testing/datagram-fuzz.ts';
+import { dataFrame, MS, payloadOf, ReceiverHarness, SESSION_ID, TERM_LENGTH } from '../testing/receiver-harness.ts';
 import { MAX_IMAGE_CREATIONS_PER_PEER } from './data-packet-dispatcher.ts';
 
 const DATAGRAM_COUNT = 20_000;
 const CORPUS_LENGTH = 4096;
+/** No mutation turns a busy session into this one, because all four bytes differ. */
+const VALID_SESSION_ID = ~SESSION_ID;
 
 describe.each([11, 12].map(seedOf))('datagrams of all kinds, seed %d', (seed) => {
   const random = new SeededRandom(seed);
@@ -20,6 +28,12 @@ describe.each([11, 12].map(seedOf))('datagrams of all kinds, seed %d', (seed) =>
   harness.platform.datagrams.open = () => socket;
   harness.open();
   harness.addInterest();
+  harness.run(1 * MS);
+  // The first SETUP of a session decides its term ids. After a mutated one, no frame of the corpus would fit the image.
+  socket.push(setupDatagram({ sessionId: VALID_SESSION_ID }));
+  for (let i = 0; i < BUSY_SESSION_COUNT; i++) {
+    socket.push(setupDatagram({ sessionId: SESSION_ID + i }));
+  }
   harness.run(1 * MS);
 
   it('are counted, and memory stays bounded', () => {
@@ -75,14 +89,11 @@ describe.each([11, 12].map(seedOf))('datagrams of all kinds, seed %d', (seed) =>
   it('do not block a valid stream', () => {
     harness.imageOptions = {};
     const { spec, hwmPosition } = harness.images[0] as (typeof harness.images)[number];
-    const { sessionId, streamId, initialTermId, termLength } = spec;
-    const before = hwmPosition.get();
-    const frame = dataFrame(TERM_LENGTH / 2 - 64, payloadOf(32, 1), { sessionId, streamId });
-    new AtomicBuffer(frame).putInt32(20, initialTermId);
-    expect(termLength).toBe(TERM_LENGTH);
-    socket.push(frame);
+    expect(spec.sessionId).toBe(VALID_SESSION_ID);
+    expect(hwmPosition.get()).toBe(0);
+    socket.push(dataFrame(TERM_LENGTH / 2 - 64, payloadOf(32, 1), { sessionId: VALID_SESSION_ID }));
     harness.work();
-    expect(hwmPosition.get()).toBe(Math.max(before, TERM_LENGTH / 2));
+    expect(hwmPosition.get()).toBe(TERM_LENGTH / 2);
     harness.receiver.onClose();
   });
 });

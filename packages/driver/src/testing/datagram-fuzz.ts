@@ -27,6 +27,8 @@ import {
 export const MAX_PENDING_DATAGRAMS = 16;
 /** Maximum length of a datagram in bytes. */
 export const MAX_DATAGRAM_LENGTH = 2048;
+/** The number of sessions, from `SESSION_ID` on, to which most datagrams belong. */
+export const BUSY_SESSION_COUNT = 3;
 const SOURCE_ADDRESSES = ['10.0.0.1', '10.0.0.9', 'fd00::1'];
 
 /** A socket that a test fills directly. Without a network, a million datagrams take only seconds. */
@@ -99,25 +101,27 @@ function encodeFrame(
   return scratch.bytes.slice(0, length);
 }
 
+/** Builds the valid SETUP of a stream that is at its start. */
+export function setupDatagram({
+  sessionId = SESSION_ID,
+  streamId = STREAM_ID,
+  initialTermId = INITIAL_TERM_ID,
+  flags = 0,
+}): Uint8Array {
+  const fields = { type: FrameType.SETUP, sessionId, streamId, initialTermId, activeTermId: initialTermId, flags };
+  const lengths = { termLength: TERM_LENGTH, mtuLength: MTU_LENGTH, termOffset: 0 };
+  return encodeFrame(new SetupFlyweight(), { ...fields, ...lengths }, SETUP_BLOCK_LENGTH);
+}
+
 /** Builds a random datagram for a receiver. Most of the results are valid. */
 export function randomReceiverDatagram(random: SeededRandom): Uint8Array {
-  const sessionId = random.nextInt(4) === 0 ? random.nextInt32() : SESSION_ID + random.nextInt(3);
+  const sessionId = random.nextInt(4) === 0 ? random.nextInt32() : SESSION_ID + random.nextInt(BUSY_SESSION_COUNT);
   const streamId = random.nextInt(16) === 0 ? random.nextInt32() : STREAM_ID;
   const position = random.nextInt(TERM_LENGTH / 16) * 32;
   switch (random.nextInt(8)) {
     case 0: {
       const initialTermId = random.nextInt(8) === 0 ? random.nextInt32() : INITIAL_TERM_ID;
-      const type = FrameType.SETUP;
-      const fields = {
-        type,
-        sessionId,
-        streamId,
-        initialTermId,
-        activeTermId: initialTermId,
-        flags: random.nextInt(256),
-      };
-      const lengths = { termLength: TERM_LENGTH, mtuLength: MTU_LENGTH, termOffset: 0 };
-      return encodeFrame(new SetupFlyweight(), { ...fields, ...lengths }, SETUP_BLOCK_LENGTH);
+      return setupDatagram({ sessionId, streamId, initialTermId, flags: random.nextInt(256) });
     }
     case 1: {
       const type = FrameType.RTTM;
