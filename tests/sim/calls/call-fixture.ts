@@ -43,6 +43,8 @@ export async function openFixture() {
   const registering = openClient(bankV1.rules, { ...plan, open: async () => typedCluster });
   await fixture.until(() => members[1]?.texts.length === 1);
   await members[1]?.message(Buffer.from(encode([0, null, 1])));
+  await fixture.until(() => members[1]?.texts.length === 2);
+  await members[1]?.message(Buffer.from(encode([1, null, { featureLevel: 4 }])));
   const typed = (await fixture.settle(registering)) as unknown as Awaited<ReturnType<typeof openClient>> &
     Record<'transfer' | 'balance', (input: unknown) => Promise<unknown>>;
 

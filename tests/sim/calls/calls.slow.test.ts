@@ -175,13 +175,13 @@ it('a typed command keeps its timeout when one message responds to commands of t
   const first = [outcomeOf(1), outcomeOf(2)];
   await fixture.tick();
   const second = outcomeOf(3);
-  await fixture.until(() => members[1]?.texts.length === 3);
+  await fixture.until(() => members[1]?.texts.length === 4);
   await members[1]?.message(
     Buffer.from(
       encode([
-        [3, null, 'third'],
-        [1, null, 'first'],
-        [1, null, 'again'],
+        [4, null, 'third'],
+        [2, null, 'first'],
+        [2, null, 'again'],
       ]),
     ),
   );
