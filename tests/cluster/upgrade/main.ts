@@ -6,7 +6,7 @@
  * It goes from the previous release to a test build, which is this build with a higher feature level. Its argument may
  * name a directory in which that release is installed already.
  */
-import { deepStrictEqual, match, notStrictEqual, strictEqual } from 'node:assert/strict';
+import { deepStrictEqual, match, notStrictEqual } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -71,7 +71,8 @@ process.on('exit', () => {
 
 const operator = (await connect({ build: 'old', way: 'udp' })) as topics.TopicClient;
 const oldLevel = await operator.admin.holdFeatureLevel(true);
-let connectCount = 0;
+// The first client ends the workload with a reminder for next week. From 0.4.0, that would hold up all readers.
+let connectCount = KINDS.findIndex(({ build }) => build === 'new');
 const workload = new TopicWorkload(
   {
     random: new SeededRandom(1),
@@ -113,6 +114,7 @@ probes.process.stdin?.end();
 await probed;
 await workload.finish(120_000);
 requireCorrect(workload.history);
+const { delayedCount = 0 } = await (await operator.topic('endless')).info();
 await Promise.all(peers.map((_, id) => stop(id, 'SIGTERM')));
 await nodes.close();
 for (const [role, longestMs] of Object.entries(plannedMs)) {
@@ -125,8 +127,10 @@ const acknowledged = [...workload.history.publishes.entries()].filter(
 );
 const found = new Set(workload.history.remains['endless']?.messages.map(({ call }) => call));
 const foundCount = acknowledged.filter(([call]) => found.has(call)).length;
-console.log(`in the topic without retention: acknowledged=${acknowledged.length} found=${foundCount}`);
-strictEqual(foundCount, acknowledged.length);
+console.log(
+  `in the topic without retention: acknowledged=${acknowledged.length} found=${foundCount} delayed=${delayedCount}`,
+);
+deepStrictEqual([foundCount, delayedCount], [acknowledged.length - 1, 1]); // the reminder for next week
 console.log(`publishes=${workload.confirmedCount} probes=${probes.stdout.split('\n').length - 1}\n1 passed, 0 failed`);
 process.exit(0);
 
