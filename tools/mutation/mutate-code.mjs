@@ -9,7 +9,7 @@ export async function mutateCode(group, sources, options = {}) {
     group, // for runner.mjs
     mutate: sources.flatMap(({ path, lineRanges }) => lineRanges.map((lines) => `${path}:${lines.join('-')}`)),
     mutator: { excludedMutations: group.excludedMutations ?? [] },
-    ignorePatterns: ['/*', '!/packages', '!/tsconfig*.json', 'dist'],
+    ignorePatterns: ['/*', '!/packages', '!/tests', '!/tsconfig*.json', 'dist'],
     tempDirName: '.build/mutation',
     cleanTempDir: 'always',
     disableTypeChecks: false,
