@@ -130,7 +130,7 @@ export class AsyncConnect {
       if (this.#handshake.poll(() => this.#aeron.nextCorrelationId())) {
         this.#openSession(this.#handshake, subscription);
       } else if (this.#handshake.hasLocalArchiveGone) {
-        // Its successor gets new streams, because a response publication with this session id may still linger.
+        // The stopped archive's response publication may linger, so the next archive needs a new session id.
         this.#streams.close();
         this.#streams = new ControlStreams(this.#aeron, this.#config);
         this.#handshake = undefined;

@@ -186,7 +186,7 @@ export class LeaderAppender {
       event,
       gate.batchEnd === endPosition && (level ?? 0) >= CHECKED_TIMERS_LEVEL,
     );
-    // While the level is unknown, each event is a batch of its own, which is right with any release.
+    // A follower of unknown release may ignore the mark, so the next event waits for this one's callback.
     gate.batchEnd = position === undefined || level === undefined ? gate.batchEnd : position;
     return position;
   };
