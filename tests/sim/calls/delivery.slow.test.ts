@@ -18,26 +18,30 @@ const CHANNEL = `${DESTINATION}|term-length=256k`;
 
 jest.setTimeout(60_000);
 
+async function startFarHost(fixture: ArchiveFixture) {
+  const far = { aeronDirectoryName: AERON_DIRECTORY, platform: fixture.world.platform('far') };
+  const farDriver = await MediaDriver.launch({
+    ...far,
+    platform: wakeDrivenPlatform(fixture.world.platform('far')),
+    threadingMode: 'INVOKER',
+    environment: {},
+  });
+  fixture.invoke(farDriver.invoker);
+  return { farDriver, receiver: Aeron.connectNow({ ...far, errorHandler: () => undefined }) };
+}
+
 /** A publisher, and on another host a subscriber that reads nothing. */
 async function openStream(channel = CHANNEL) {
   const fixture = new ArchiveFixture(new SimulatedWorld(1));
   const { world } = fixture;
   await fixture.startDriver();
-  const far = { aeronDirectoryName: AERON_DIRECTORY, platform: world.platform('far') };
-  const farDriver = await MediaDriver.launch({
-    ...far,
-    platform: wakeDrivenPlatform(world.platform('far')),
-    threadingMode: 'INVOKER',
-    environment: {},
-  });
-  fixture.invoke(farDriver.invoker);
+  const { farDriver, receiver } = await startFarHost(fixture);
   const errors: Error[] = [];
   const aeron = Aeron.connectNow({
     aeronDirectoryName: AERON_DIRECTORY,
     platform: fixture.platform(),
     errorHandler: (error) => errors.push(error),
   });
-  const receiver = Aeron.connectNow({ ...far, errorHandler: () => undefined });
   const subscription = await fixture.settle(receiver.addSubscription(CHANNEL, 1));
   const publication = await fixture.settle(aeron.addPublication(channel, 1));
   if (channel.includes('manual')) {
@@ -239,6 +243,19 @@ it.each([IPC, CHANNEL])('a stream that its closing driver has ended accepts no o
     read();
     await fixture.advance(100, 10);
   }
+});
+
+it('a flush soon reports a receiver that another one has replaced', async () => {
+  const { archiveFixture: fixture, network, farDriver, publication, offerAll } = await openStream();
+  network.setDefaultLink({ lossRate: 1 });
+  offerAll();
+  const outcome = publication.flush().catch((error) => error);
+  await fixture.settle(farDriver.close());
+  const { receiver } = await startFarHost(fixture);
+  await fixture.settle(receiver.addSubscription(CHANNEL, 1));
+  network.setDefaultLink({ lossRate: 0 });
+  await fixture.advance(2500, 10);
+  expect(await Promise.race([outcome, 'still waiting'])).toMatchObject({ code: 'NOT_DELIVERED' });
 });
 
 it('a flush does not wait for a destination that was removed', async () => {

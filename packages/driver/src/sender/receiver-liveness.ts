@@ -250,6 +250,7 @@ export class StreamReceivers {
   readonly #limit: AtomicCounter;
   readonly #clock: CachedClock;
   readonly #connectionTimeoutNs: number;
+  readonly #replacedTimeoutNs: number;
   readonly #scratchCell = new Int64Cell();
   #hasRequiredReceivers = false;
 
@@ -262,6 +263,7 @@ export class StreamReceivers {
     this.#limit = options.limit;
     this.#clock = options.clock;
     this.#connectionTimeoutNs = options.connectionTimeoutNs;
+    this.#replacedTimeoutNs = Math.min(options.connectionTimeoutNs, RECEIVER_TIMEOUT_NS);
     this.#publishConnected();
   }
 
@@ -316,7 +318,9 @@ export class StreamReceivers {
     (followsSpies ? this.#position : this.#limit).getInto(this.#scratchCell);
     this.#scratchCell.value = this.#flowControl.onIdle(this.#scratchCell.value, this.#clock.coarseNanoTime());
     this.#limit.updateFrom(this.#scratchCell);
-    this.liveness.onIdle(now, this.#connectionTimeoutNs);
+    // The second receiver of a unicast stream has replaced the first, so a flush need not wait long for that one.
+    const isReplaced = !this.#isGroup && this.liveness.receiverCount > 1;
+    this.liveness.onIdle(now, isReplaced ? this.#replacedTimeoutNs : this.#connectionTimeoutNs);
     this.#publishConnected();
   }
 
