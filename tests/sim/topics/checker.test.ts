@@ -44,3 +44,28 @@ describe('a duplicate whose offset had another message before a restore', () => 
     expect(findingsOf({ backupMs: 25, outstandingId: 'new' })).toEqual([expect.stringContaining('the backup lacks')]);
   });
 });
+
+describe('two responses with one offset after a restore', () => {
+  function kindsOf(beganMs: number): string[] {
+    const messages = [{ call: 1, offset: 0, timeMs: 60, checksum: 0 }];
+    const noWork = { deadLetters: [], deletedLetterCount: 0, expiredCount: 0, outputs: [] };
+    return checkHistory({
+      topics: [{ name: 'small' }],
+      deadlineMs: 1000,
+      publishes: [{ ...publish(40, 'first', 'stored', 0), began: at(beganMs) }, publish(60, 'second', 'stored', 0)],
+      loops: [],
+      consumers: [],
+      errors: [],
+      restores: [{ backupBegan: at(10), at: at(30) }],
+      remains: { small: { firstOffset: 0, nextOffset: 1, messages, ...noWork, at: at(70) } },
+    }).map(({ kind }) => kind);
+  }
+
+  it('are correct if the first call began before the restore', () => {
+    expect(kindsOf(20)).toEqual([]);
+  });
+
+  it('are a loss otherwise', () => {
+    expect(kindsOf(35)).toContain('lost');
+  });
+});

@@ -135,9 +135,14 @@ class TopicCheck {
 
   /** Everything that any client received must fit one log. */
   #collect(seen: readonly Seen[]): void {
-    for (const [call, { outcome, offset, ended }] of this.#publishes) {
+    for (const [call, { outcome, offset, began, ended }] of this.#publishes) {
       if (outcome === 'stored' && offset !== DELAYED) {
-        this.#add({ call, era: this.#eraAt((ended as Moment).timeMs), offset: offset as number, timeMs: undefined });
+        // A blocked program can read a response from before a restore after it. Then only the message tells the era.
+        const isSure = this.#eraAt(began.timeMs) === this.#eraAt((ended as Moment).timeMs);
+        const timeMs = (isSure ? ended : seen.find((each) => each.call === call))?.timeMs;
+        if (timeMs !== undefined) {
+          this.#add({ call, era: this.#eraAt(timeMs), offset: offset as number, timeMs: undefined });
+        }
       }
     }
     for (const message of seen) {
