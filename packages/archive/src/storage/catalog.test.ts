@@ -69,15 +69,17 @@ describe('a catalog', () => {
 
   it('never reuses an id, though recordings and even their entries are gone', () => {
     const catalog = open();
-    catalog.add(RECORDING);
-    catalog.add(RECORDING);
+    for (let count = 0; count < 3; count++) {
+      catalog.add(RECORDING);
+    }
     catalog.update(1, { state: RecordingState.DELETED });
+    catalog.update(2, { state: RecordingState.DELETED });
     expect(catalog.find(1)).toBeUndefined();
     expect(catalog.compact()).toBe(1);
     catalog.close();
     const again = open();
     expect(idsOf(again)).toEqual([0]);
-    expect(again.add(RECORDING).recordingId).toBe(2);
+    expect(again.add(RECORDING).recordingId).toBe(3);
   });
 
   it('rejects impossible values, and changes nothing then', () => {
@@ -171,7 +173,7 @@ describe('a catalog', () => {
     for (const id of [0, 1, 3, 304]) {
       catalog.update(id, { state: RecordingState.DELETED });
     }
-    expect(catalog.compact(true)).toBe(2);
+    expect(catalog.compact()).toBe(2);
     const idsOf = (feed: string) =>
       [...catalog.matching({ feed, includesDeleted: true })].map((each) => each.recordingId);
     expect(['a', 'gone', 'recent'].map(idsOf)).toEqual([[1, 2], [], [304]]);

@@ -330,13 +330,12 @@ export class Catalog {
   }
 
   /**
-   * Removes DELETED entries. Their ids are not reused.
+   * Removes DELETED entries, except those from which readers learn of a deletion. Their ids are not reused.
    *
-   * @param keepsGaps whether the entries remain from which readers learn of a deletion.
    * @returns the number removed.
    */
-  compact(keepsGaps = false): number {
-    const remaining = this.#remainingEntries(keepsGaps);
+  compact(): number {
+    const remaining = this.#remainingEntries(true);
     this.#keptDeletedCount = remaining.length - this.#remainingEntries(false).length;
     const removedCount = this.#entries.length - remaining.length;
     if (removedCount > 0) {

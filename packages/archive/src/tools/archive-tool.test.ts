@@ -267,13 +267,20 @@ describe('deleting', () => {
     expect(platform.files.list(DIRECTORY)).toContain(name);
   });
 
-  it('compact removes recordings that are not valid, with their files', async () => {
-    record(10_000);
-    record(10_000);
-    await run('mark-invalid 0');
+  it('compact removes recordings that are not valid, with their files, and still shows the gap', async () => {
+    for (let count = 0; count < 4; count++) {
+      record(10_000);
+    }
+    await run('mark-invalid 1');
+    await run('mark-invalid 2');
     await run('compact');
-    expect(output.at(-1)).toBe('Compaction result: deleted 1 records and reclaimed 192 bytes');
-    expect(platform.files.list(DIRECTORY)).toEqual(['1-0.rec', 'archive-mark.dat', 'archive.catalog']);
+    expect(output.at(-1)).toBe('Compaction result: deleted 2 records and reclaimed 192 bytes');
+    expect(platform.files.list(DIRECTORY)).toEqual(['0-0.rec', '3-0.rec', 'archive-mark.dat', 'archive.catalog']);
+    await run('compact');
+    expect(output.at(-1)).toBe('Compaction result: deleted 0 records and reclaimed 0 bytes');
+    await run('list');
+    const [id, , , size, gap] = output.at(-1)?.split(/ {2,}/) ?? [];
+    expect([id, gap]).toEqual(['3', size]);
   });
 
   it('retain respects its limits, and only reports in a dry run', async () => {

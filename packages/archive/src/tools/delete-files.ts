@@ -21,18 +21,20 @@ export async function compact(context: ArchiveToolContext): Promise<void> {
   await withArchiveStopped(context, () => {
     const names = context.platform.files.list(context.directory);
     changeCatalog(context, (catalog) => {
-      const removed = catalog.entries.filter(
+      const entries = catalog.entries.filter(
         ({ recordingId }) => catalog.describe(recordingId)?.state !== RecordingState.VALID,
       );
-      for (const { recordingId } of removed) {
+      for (const { recordingId } of entries) {
         catalog.update(recordingId, { state: RecordingState.DELETED });
         const recordingFiles = names.filter((name) => isFileOf(recordingId, name));
         deleteFiles(context, recordingFiles);
       }
       catalog.compact();
+      const removed = entries.filter(({ recordingId }) => catalog.describe(recordingId) === undefined);
+      const deletedCount = new Set([...hidden, ...removed].map(({ recordingId }) => recordingId)).size;
       const length = removed.reduce((sum, entry) => sum + entry.length, 0);
-      context.print(`Compaction result: deleted ${removed.length} records and reclaimed ${length} bytes`, {
-        deletedCount: removed.length,
+      context.print(`Compaction result: deleted ${deletedCount} records and reclaimed ${length} bytes`, {
+        deletedCount,
         reclaimedBytes: length,
       });
     });

@@ -301,7 +301,7 @@ export class Segments {
     try {
       if (catalog.needsCompaction) {
         yield* sessions.acquireSyncPermit();
-        catalog.compact(true);
+        catalog.compact();
       }
     } catch (error) {
       this.#dependencies.onError(toError(error));
