@@ -21,7 +21,7 @@ Search this page for a class or method name from [Java Aeron](../interop.md#test
 - A \`long\` is a number up to 2^53, and a bigint beyond. For a count, a poll limit, a replay length, a \`timeoutMs\` or a timer deadline, \`Infinity\` and any huge number mean \`MAX_VALUE\`.
 - A negative poll limit is rejected, whereas Java reads nothing. A channel with non-ASCII characters is rejected, whereas Java replaces them with \`?\`.
 - A \`Context\` is a plain object of [options](CONFIG.md).
-- \`(client)\` after a name means that \`@aeron/client\` exports it. Within a section, it is left out for the entry point that comes first.
+- \`(client)\` after a name means that \`@aeron/client\` exports it. In a table, it is left out for the entry point that comes first.
 
 Aeron's \`codecs\` packages are generated code. Run [\`aeron-sbe\`](../guides/aeron/sbe.md) on Aeron's schemas to get them.
 
@@ -44,9 +44,8 @@ function packageSection({ title, same, other }: PackageMap): string {
 
 function classSection({ java, ours, same, other, differences = [] }: ClassMap): string {
   const opening = `${adviceText(`{${ours}}`)} ${same === '' ? 'replaces it' : `has ${codeList(same)}`}.`;
-  const entry = [...`{${ours}}`.matchAll(REFERENCE)][0]?.[1];
   // Most classes have only a few such members, which need no table with its own header.
-  const others = other.map(([names, advice]) => `- ${codeList(names)}: ${adviceText(advice, entry)}`).join('\n');
+  const others = other.map(([names, advice]) => `- ${codeList(names)}: ${adviceText(advice)}`).join('\n');
   const list =
     differences.length > 0
       ? ['This class differs from Java in these ways:', differences.map((text) => `- ${text}`).join('\n')]
