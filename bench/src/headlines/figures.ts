@@ -60,7 +60,10 @@ export const LIFE_CYCLE = {
   killGapMs: 'longest gap: the leader is killed',
 };
 
-/** Adds p99 and memory after each sustained throughput, at the highest rate that both sides always sustained. */
+/**
+ * Replaces each sustained throughput with p99 and memory, at the highest rate that both sides always sustained. It
+ * moves in large steps and can be 0, so it makes no ratio, and stands only in the table of the tail.
+ */
 export function withTails(record: readonly Measurement[], figures: readonly Figure[]): Figure[] {
   return figures.flatMap((figure) => {
     if (figure.value !== 'sustainedRate') {
@@ -71,7 +74,6 @@ export function withTails(record: readonly Measurement[], figures: readonly Figu
     const nameOf = (what: string): string =>
       figure.name.replace('sustained throughput', `${what} at ${rounded(perSecond)}/s`);
     return [
-      figure,
       { ...figure, name: nameOf('p99'), unit: 'ms', value: nameAtRate('p99Ms', perSecond) },
       { ...figure, name: nameOf('memory'), unit: 'MiB', value: nameAtRate('memoryMib', perSecond) },
     ];

@@ -84,6 +84,11 @@ describe('the published figures', () => {
     expect(pageOf(RECORD)).toContain('| typed service: p99 at 200/s |');
   });
 
+  it('are drawn also if a side sustains no rate', () => {
+    const charts = Object.entries(publishedFiles(ROOT, withValues({ 'p99Ms.200': 101 })));
+    expect(charts.filter(([path, text]) => path.endsWith('.svg') && /NaN|Infinity/.test(text))).toEqual([]);
+  });
+
   it('claim no difference where the ranges overlap', () => {
     const chartOf = (record: readonly Measurement[]) => publishedFiles(ROOT, record)['docs/images/against-java.svg'];
     expect(chartOf(RECORD)).not.toContain('no clear difference');
