@@ -61,8 +61,8 @@ export const LIFE_CYCLE = {
 };
 
 /**
- * Replaces each sustained throughput with p99 and memory, at the highest rate that both sides always sustained. It
- * moves in large steps and can be 0, so it makes no ratio, and stands only in the table of the tail.
+ * Replaces each sustained throughput with p99 and memory, at the highest rate that both sides always sustained. A ratio
+ * of the sustained rates themselves would mislead, because they move in large steps and can be 0.
  */
 export function withTails(record: readonly Measurement[], figures: readonly Figure[]): Figure[] {
   return figures.flatMap((figure) => {

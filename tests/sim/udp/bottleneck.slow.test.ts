@@ -36,7 +36,7 @@ it('on any path', async () => {
 
 it.each([
   [{ megabits: 200, rttMs: 60, queueMs: 5 }, 3000],
-  // What waits behind a gap when the measurement ends has arrived, but is not counted. That is 2 % of three seconds.
+  // Data that still waits behind a lost datagram at the end is not counted, so a short run scatters by up to 2 %.
   [{ megabits: 200, rttMs: 30, queueMs: 20, lossRate: 0.02 }, 18_000],
 ])('across the ends of terms on %j', async (path, durationMs) => {
   expect((await started(path)).run(durationMs).utilisation).toBeGreaterThan(0.9);
@@ -118,7 +118,7 @@ it.each([20, 50, 200])('shares a queue of %i ms with TCP, and takes the link bac
   const transfer = await started({ megabits: 20, rttMs: 30, queueMs });
   transfer.startCompetitor();
   transfer.run(START_MS);
-  // In the longest queue, the share rises from a third to a half within this time.
+  // In the longest queue, the share starts near the lower bound and rises slowly, so a shorter run fails by chance.
   const { share } = transfer.run(32_000);
   expect(share).toBeGreaterThan(0.3);
   expect(share).toBeLessThan(0.7);

@@ -137,7 +137,7 @@ class TopicCheck {
   #collect(seen: readonly Seen[]): void {
     for (const [call, { outcome, offset, began, ended }] of this.#publishes) {
       if (outcome === 'stored' && offset !== DELAYED) {
-        // A blocked program can read a response from before a restore after it. Then only the message tells the era.
+        // Either cluster may have answered a call that spans a restore, so only the message's time tells the era.
         const isSure = this.#eraAt(began.timeMs) === this.#eraAt((ended as Moment).timeMs);
         const timeMs = (isSure ? ended : seen.find((each) => each.call === call))?.timeMs;
         if (timeMs !== undefined) {

@@ -2,7 +2,13 @@
 
 import { SeededRandom } from '@aeron/core/internal-testing';
 import { seedOf } from '../../../../tests/support/seed.ts';
-import { MAX_LIVE_RECEIVERS, ReceiverLiveness } from './receiver-liveness.ts';
+import type { ReceiverReport } from '../strategies/flow-control.ts';
+import {
+  MAX_LIVE_RECEIVERS,
+  ReceiverLiveness,
+  StreamReceivers,
+  type StreamReceiversOptions,
+} from './receiver-liveness.ts';
 
 const TIMEOUT_NS = 1000;
 
@@ -44,4 +50,28 @@ describe('receiver liveness', () => {
     expect(liveness.receiverCount).toBe(1);
     expect(liveness.contains(5, 0)).toBe(true);
   });
+});
+
+it.each([
+  { isGroup: false, ids: [1], timeoutMs: 5000, remaining: 1 },
+  { isGroup: false, ids: [1, 2], timeoutMs: 5000, remaining: 0 },
+  { isGroup: true, ids: [1, 2], timeoutMs: 5000, remaining: 2 },
+  { isGroup: false, ids: [1, 2], timeoutMs: 500, remaining: 0 },
+])('only a second unicast receiver shortens the timeout: %j', ({ isGroup, ids, timeoutMs, remaining }) => {
+  const counter = { getInto: () => undefined, updateFrom: () => undefined };
+  const receivers = new StreamReceivers({
+    spec: { isMulticastSemantics: isGroup, termLength: 65_536 },
+    state: {},
+    flowControl: { onStatusMessage: () => 0, onIdle: () => 0 },
+    position: counter,
+    limit: counter,
+    clock: { coarseNanoTime: () => 0 },
+    connectionTimeoutNs: timeoutMs * 1e6,
+  } as unknown as StreamReceiversOptions);
+  for (const id of ids) {
+    const report = { receiverIdLow: id, receiverIdHigh: 0, position: 0, isEndOfStream: false };
+    receivers.onStatusMessage(report as ReceiverReport, { ns: 0 });
+  }
+  receivers.onIdle({ ns: Math.min(timeoutMs, 3000) * 1e6 }, false);
+  expect(receivers.liveness.receiverCount).toBe(remaining);
 });
