@@ -22,11 +22,17 @@ export async function leaveResponsesUnread(world: SimulatedWorld, sizes: MemoryS
   const responseLength = world.random.pick([MIB, 2 * MIB]);
   const count = Math.ceil((1.5 * quotaBytes) / responseLength);
   const unread = Array.from({ length: count }, () => driver.add(repliesTo('10.0.0.9', '16m')));
-  for (let round = 0; round < 3; round++) {
+  const respond = (): boolean => {
     for (const stream of unread) {
       stream.send(responseLength);
     }
+    return unread.some(({ sentLength }) => sentLength > 0);
+  };
+  // The simulation may preempt the conductor, so the rounds begin when it has granted the first memory.
+  driver.until('the first response', respond, 10);
+  for (let round = 0; round < 3; round++) {
     driver.step(10);
+    respond();
   }
   const takenBytes = driver.usedBytes() - idleBytes;
   const details = `takenBytes=${takenBytes} quotaBytes=${quotaBytes} askedBytes=${3 * count * responseLength}`;
