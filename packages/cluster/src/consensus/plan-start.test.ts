@@ -189,6 +189,7 @@ describe('what member 1 with the disk id 10 does', () => {
     ['FIRST_START', { ...CORRUPT, ...FOREIGN_MEMBER, incarnationId: 0 }, 'repair 0'],
     ['FIRST_START', { ...FOREIGN_MEMBER, configuration: changed('abc') }, 'wait'],
     ['FIRST_START', ALONE, 'bootstrap 10'],
+    ['FIRST_START', { ...ALONE, isRejoinEnabled: false }, 'bootstrap 10'],
     ['FIRST_START', { ...EMPTY, probeReplies: [disk(0)] }, 'wait'],
     ['FIRST_START', { ...EMPTY, configuration: changed('abc'), probeReplies: [disk(0), disk(2)] }, 'wait'],
     ['FIRST_START', { ...EMPTY, hasJavaMember: true }, 'repair 0'],
