@@ -142,7 +142,8 @@ export const TABLE = {
     holds: ['Publication'],
     peers: {
       ...withDrivers('subscriber', { resolvesLate: gets('INVALID_CHANNEL'), [OUTAGES]: gets('NOT_DELIVERED') }),
-      'its driver': driver(),
+      // The timeout of a pending `flush` can end just before that of the driver.
+      'its driver': driver(['NOT_DELIVERED']),
       itself: itself(),
     },
   },
