@@ -353,6 +353,31 @@ it.each([
   expect(findings.at(-1)).toMatchObject(codes.map((code) => ({ code, subscriber: 'edge', streamId: 4 })));
 });
 
+it('is critical while a subscriber of subjects that has lost messages has a backlog', () => {
+  const stream = { registrationId: 1, sessionId: 0, streamId: 4, channel: 'aeron:ipc' };
+  driver.add(streamCounter(SUBJECT_COUNTERS.SUBJECT_SUBSCRIBERS, stream));
+  const add = (name: 'SUBJECT_SUBSCRIBER_QUEUED' | 'SUBJECT_SUBSCRIBER_DROPPED_MESSAGES') => {
+    const row = SUBJECT_COUNTERS[name];
+    return driver.add(streamCounter({ ...row, label: `${row.label} subscriber=edge` }, stream));
+  };
+  const [queued, dropped] = [add('SUBJECT_SUBSCRIBER_QUEUED'), add('SUBJECT_SUBSCRIBER_DROPPED_MESSAGES')];
+  const severitiesWith = (backlogs: number[], droppedCount: number) => {
+    driver.set(dropped, droppedCount);
+    const findings = backlogs.map((bytes) => {
+      driver.set(queued, bytes);
+      return findingsAfter(1000);
+    });
+    return findings.at(-1)?.map(({ severity }) => severity);
+  };
+  expect(severitiesWith([100, 200, 300, 400], 0)).toEqual(['warning']);
+  expect(severitiesWith([100], 7)).toEqual(['critical']);
+  // An observer that starts after the loss gives the same verdict.
+  observer.close();
+  observer = new MachineObserver(platform, [directory]);
+  expect(severitiesWith([100, 200, 300, 400], 7)).toEqual(['critical']);
+  expect(severitiesWith([0], 9)).toEqual(['warning']);
+});
+
 it('reports why a leader is not ready, for as long as that lasts', () => {
   const problems = addLeader()('PROBLEMS', 1, `${NOT_READY_SEPARATOR}no quorum confirms its log`);
   expect(findingsAfter(0)).toMatchObject([
