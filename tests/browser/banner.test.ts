@@ -222,3 +222,26 @@ it.each(variants(ALL, ({ name, signal }) => signal === 'SIGTERM' || (signal === 
     expect([code, JSON.parse(stdout).findings[0]]).toMatchObject([severity === 'critical' ? 1 : 0, { severity }]);
   },
 );
+
+it.each(['SIGTERM', 'SIGKILL'] as const)(
+  'deleting the directories that the advice names ends the problem of a cluster after %s',
+  async (signal) => {
+    const { directory, driverDirectories, stop } = await members(3);
+    await viewer.open(directory);
+    await viewer.sees(/^No problems found/, viewer.findings);
+    stop(signal);
+    const cause = signal === 'SIGTERM' ? 'They were shut down' : 'No running member';
+    await viewer.sees(new RegExp(`critical Members 0, 1, 2 of cluster 0 are down\\. ${cause}`), viewer.findings);
+    await viewer.screenshot(`retirement-${signal}`);
+    const explain = async () => JSON.parse((await runTool('aeron-stat', directory, '--explain', '--json')).stdout);
+    const named = (await explain()).findings[0].advice.match(/\/[^\s,]*\w/g);
+    const names = ['archive', 'cluster', ...(signal === 'SIGKILL' ? ['driver'] : [])];
+    const expected = driverDirectories.flatMap((each) => names.map((name) => join(each, '..', name)));
+    expect(named.toSorted()).toEqual(expected);
+    for (const each of expected) {
+      rmSync(each, { recursive: true });
+    }
+    await viewer.open(directory);
+    await viewer.sees(/^(?!.*Members? \d)/s, viewer.findings);
+  },
+);

@@ -30,7 +30,7 @@ export function Findings({
   const unobservedNote = describeUnobservedEnds(flows);
   const driverLabel = ({ driverId }: Finding) => {
     const driver = drivers.length > 1 ? drivers.find(({ id }) => id === driverId) : undefined;
-    return driver && <code>{describeDriver(driver)}</code>;
+    return driver && <code>(driver {describeDriver(driver)})</code>;
   };
   if (drivers.length === 0 && findings.length === 0) {
     return null;

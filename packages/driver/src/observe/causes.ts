@@ -289,13 +289,14 @@ function withAllStoppedMembers(cause: Finding, cluster: Cluster): Finding {
     return cause;
   }
   const { symptoms = [], ...original } = cause;
-  const memberIds = stopped.map(({ member }) => member.memberId).sort();
+  const [members, drivers] = [stopped.map(({ member }) => member), stopped.map(({ driver }) => driver)];
+  const memberIds = members.map(({ memberId }) => memberId).sort();
   const ids = memberIds.map((id) => id ?? '?');
-  const [fatal] = stopped.flatMap(({ driver }) => fatalErrorOf(driver) ?? []);
-  const reason = fatal === undefined ? '' : ` One of them logged: ${headlineOf(fatal)}`;
+  const [fatal] = drivers.flatMap((driver) => fatalErrorOf(driver) ?? []);
+  const shutdown = drivers.every(({ hasShutDown }) => hasShutDown) ? ' They were shut down.' : '';
+  const reason = fatal === undefined ? shutdown : ` One of them logged: ${headlineOf(fatal)}`;
   const text = `Members ${ids.join(', ')} of cluster ${stopped[0]?.member.clusterId} are down.${reason}`;
-  const servers = stopped.flatMap(({ driver, member }) => [member, ...driver.archives.filter(({ stop }) => stop)]);
-  const advice = `Read their logs, and start them again. ${retirementAdviceOf(servers)}`;
+  const advice = `Read their logs, and start them again. ${retirementAdviceOf(members, drivers)}`;
   return { ...cause, memberIds, text, advice, symptoms: [original, ...symptoms] };
 }
 

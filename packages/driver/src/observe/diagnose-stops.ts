@@ -51,7 +51,7 @@ export function diagnoseStoppedDriver(driver: DriverState, clusters: readonly Cl
     reportedCode: fatal?.codes[0],
     severity,
     text: sentences.flat().join(' '),
-    advice: adviceOf(isPlanned, members, severity, driver.archives),
+    advice: adviceOf(isPlanned, members, severity, [driver]),
     ...(members[0] && { clusterId: members[0].clusterId, memberIds: [members[0].memberId] }),
   };
 }
@@ -125,9 +125,9 @@ function adviceOf(
   isPlanned: boolean,
   members: readonly MemberState[],
   severity: Severity,
-  archives: readonly ArchiveState[] = [],
+  drivers: readonly DriverState[] = [],
 ): string {
-  const retirement = retirementAdviceOf([...members, ...archives]);
+  const retirement = retirementAdviceOf(members, drivers);
   const restart = isPlanned ? 'Start it again' : 'Read its error log. If the process exited, restart it';
   return members.length > 0 && severity !== 'notice'
     ? `${restart}. Keep the other members running.${severity === 'critical' ? ` ${retirement}` : ''}`

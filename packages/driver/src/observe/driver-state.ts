@@ -187,7 +187,7 @@ export interface MemberState {
   /** The same for all members of one cluster. Null for Java members, and until a new member has joined. */
   readonly incarnationId: string | null;
   readonly memberId: number | null;
-  /** The cluster directory of a member that has stopped, if it is known. */
+  /** The cluster directory, if it is known. */
   readonly directory?: string | undefined;
   readonly role: string;
   /** `CLOSED` if the member has stopped, although its driver may still run. */

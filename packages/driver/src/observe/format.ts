@@ -2,7 +2,6 @@
 /** Formats quantities and names for display. */
 import { formatBytes } from '@aeron/base/internal-human-format';
 import {
-  type ArchiveState,
   type ClientState,
   type DriverState,
   type MemberState,
@@ -38,9 +37,14 @@ export function describeMember({ memberId }: Pick<MemberState, 'memberId'>): str
 }
 
 /** A server that has stopped stays a finding until it runs again, so the advice says how to end that. */
-export function retirementAdviceOf(servers: readonly (MemberState | ArchiveState)[]): string {
-  const directories = servers.flatMap(({ directory }) => directory ?? []).join(', ');
-  return `If you no longer need the data, delete ${directories || 'its directory'}.`;
+export function retirementAdviceOf(members: readonly MemberState[], drivers: readonly DriverState[]): string {
+  const archives = drivers.flatMap(({ archives, status }) =>
+    archives.filter(({ stop }) => stop || status === 'stopped'),
+  );
+  // The counters of the servers remain in the directory of a driver that has crashed.
+  const crashed = drivers.filter(({ hasShutDown, status }) => status === 'stopped' && !hasShutDown);
+  const directories = new Set([...members, ...archives, ...crashed].flatMap(({ directory }) => directory ?? []));
+  return `If you no longer need the data, delete ${[...directories].join(', ') || 'its directory'}.`;
 }
 
 const MAX_NAMED_STREAMS = 5;

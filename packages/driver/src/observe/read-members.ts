@@ -49,6 +49,7 @@ export function readMembers(sample: DriverSample, streams: Streams): MemberState
         clusterId,
         incarnationId: incarnationId > 0 ? incarnationId.toString(16).padStart(12, '0') : null,
         memberId: memberIdOf(sample, clusterId, state.ownerId),
+        directory: sample.markFiles.find(({ member }) => member?.clusterId === clusterId)?.directory,
         role: ROLE_NAMES[counterValue(CLUSTER_COUNTERS.CLUSTER_NODE_ROLE)] ?? 'UNKNOWN',
         moduleState: MODULE_STATE_NAMES[state.value] ?? 'UNKNOWN',
         electionState,
