@@ -2,23 +2,34 @@
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { AtomicCounter } from '../counters/atomic-counter.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
+import type { Agent } from './agent.ts';
 import { CachedClock } from './cached-clock.ts';
 import { CompositeAgent } from './composite-agent.ts';
 import { DutyCycleTracker } from './duty-cycle-tracker.ts';
 import { Schedule } from './schedule.ts';
 
 describe('CompositeAgent', () => {
+  const platform = new SimulatedWorld(1, { hasFixedOrder: true }).platform('host');
+  const compose = (parts: Agent[], roleName?: string) => {
+    const agents = parts.map((part) => {
+      const schedule = new Schedule(platform);
+      schedule.add(part);
+      return { ...part, schedule, doWork: () => schedule.doWork() };
+    });
+    return new CompositeAgent(agents, roleName, platform);
+  };
+
   it('returns the sum of the work counts, and is named after its agents', () => {
     const parts = [1, 2].map((workCount) => ({ roleName: `part-${workCount}`, doWork: () => workCount }));
-    expect(new CompositeAgent(parts).doWork()).toBe(3);
-    expect(new CompositeAgent(parts).roleName).toBe('[part-1,part-2]');
-    expect(new CompositeAgent(parts, 'both').roleName).toBe('both');
-    expect(() => new CompositeAgent([])).toThrow('at least one agent');
+    expect(compose(parts).doWork()).toBe(3);
+    expect(compose(parts).roleName).toBe('[part-1,part-2]');
+    expect(compose(parts, 'both').roleName).toBe('both');
+    expect(() => compose([])).toThrow('at least one agent');
   });
 
   it('continues after an agent that throws', () => {
     const calls: string[] = [];
-    const agent = new CompositeAgent([
+    const agent = compose([
       { roleName: 'a', doWork: () => calls.push('a') },
       {
         roleName: 'b',
@@ -51,7 +62,7 @@ describe('CompositeAgent', () => {
       doWork: () => 0,
       onClose: () => calls.push('close'),
     };
-    const agent = new CompositeAgent([failing('a'), sound, { roleName: 'bare', doWork: () => 0 }, failing('b')]);
+    const agent = compose([failing('a'), sound, { roleName: 'bare', doWork: () => 0 }, failing('b')]);
     expect(() => agent.onStart()).toThrow('agents failed to start: role=[a,sound,bare,b] failures=2');
     expect(() => agent.onClose()).toThrow('agents failed to close: role=[a,sound,bare,b] failures=2');
     expect(calls).toEqual(['start', 'close']);

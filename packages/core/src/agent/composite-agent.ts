@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Combines several agents into one. One duty cycle of the composite runs each agent once, in order. If an agent throws,
- * the next duty cycle starts with the following agent, so an agent that always fails does not stop the others.
+ * Combines several agents into one. One duty cycle of the composite runs the agents that have work, in order. If an
+ * agent throws, the next duty cycle starts with the following one, so an agent that always fails does not stop others.
  *
  * @source agrona/CompositeAgent, aeron-driver/FixedNameCompositeAgent
  */
@@ -10,32 +10,23 @@ import type { Threads } from '../platform/platform.ts';
 import type { Agent } from './agent.ts';
 import { Schedule, type ScheduleDependencies } from './schedule.ts';
 
+type Dependencies = ScheduleDependencies & { readonly threads: Threads };
+
 export class CompositeAgent implements Agent {
   readonly roleName: string;
-  readonly schedule: Schedule | undefined;
+  readonly schedule: Schedule;
   readonly #agents: readonly Agent[];
-  #nextIndex = 0;
 
-  /**
-   * @param roleName default: the names of the agents, as in `[a,b]`.
-   * @param platform pass a platform if every agent has a `Schedule`. A duty cycle then runs only the agents that have
-   *   work.
-   */
-  constructor(
-    agents: readonly Agent[],
-    roleName?: string,
-    platform?: ScheduleDependencies & { readonly threads: Threads },
-  ) {
+  /** @param roleName default: the names of the agents, as in `[a,b]`. */
+  constructor(agents: readonly Agent[], roleName: string | undefined, platform: Dependencies) {
     assert(agents.length > 0, 'a composite agent requires at least one agent');
     this.#agents = agents.slice();
     this.roleName = roleName ?? `[${agents.map((agent) => agent.roleName).join(',')}]`;
-    this.schedule = platform && new Schedule(platform);
+    this.schedule = new Schedule(platform);
     for (const [stage, agent] of agents.entries()) {
-      assert(platform === undefined || agent.schedule !== undefined, `agent has no schedule: role=${agent.roleName}`);
-      if (platform !== undefined) {
-        agent.schedule?.enableSimulatedPreemption(platform.threads);
-      }
-      this.schedule?.add(agent, { stage, inner: agent.schedule });
+      assert(agent.schedule !== undefined, `agent has no schedule: role=${agent.roleName}`);
+      agent.schedule.enableSimulatedPreemption(platform.threads);
+      this.schedule.add(agent, { stage, inner: agent.schedule });
     }
   }
 
@@ -45,16 +36,7 @@ export class CompositeAgent implements Agent {
   }
 
   doWork(): number {
-    if (this.schedule !== undefined) {
-      return this.schedule.doWork();
-    }
-    let workCount = 0;
-    while (this.#nextIndex < this.#agents.length) {
-      const agent = this.#agents[this.#nextIndex++] as Agent;
-      workCount += agent.doWork();
-    }
-    this.#nextIndex = 0;
-    return workCount;
+    return this.schedule.doWork();
   }
 
   /** Closes all agents. @throws AggregateError with the errors of those that failed. */

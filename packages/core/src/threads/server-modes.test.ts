@@ -11,7 +11,6 @@ import {
   RingQueues,
   ThreadLocalQueues,
 } from '../agent/agent-queues.ts';
-import { CompositeAgent } from '../agent/composite-agent.ts';
 import { FixedIdleStrategy } from '../agent/idle-strategy.ts';
 import type { Platform } from '../platform/platform.ts';
 import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
@@ -130,7 +129,13 @@ function server(all: Fixture, agent: Agent, threads?: AgentThreads): Server {
 
 function withAllAgents(all: Fixture): Server {
   const queues = new ThreadLocalQueues<Queues>();
-  return server(all, new CompositeAgent([new Conductor(queues), new Writer(queues, all.platform)]));
+  const agents: Agent[] = [new Conductor(queues), new Writer(queues, all.platform)];
+  return server(all, {
+    roleName: 'all',
+    onStart: () => agents.forEach((agent) => void agent.onStart?.()),
+    doWork: () => agents.reduce((sum, agent) => sum + agent.doWork(), 0),
+    onClose: () => agents.forEach((agent) => void agent.onClose?.()),
+  });
 }
 
 async function withWriterThread(all: Fixture, platform: Platform): Promise<Server> {
