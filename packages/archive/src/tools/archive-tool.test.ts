@@ -61,13 +61,17 @@ function writeMarkFile(activityMs: number): void {
 }
 
 /** Records about `length` bytes. @returns where the recording ends. */
-function record(length: number, isStopped = true): number {
+function record(length: number, isStopped = true, firstLengths: number[] = []): number {
   const catalog = new Catalog(CONFIG, platform);
   const fixture = new StorageFixture(platform, DIRECTORY);
   const descriptor = catalog.add(RECORDING);
   const logFile = `/dev/shm/${descriptor.recordingId}`;
   const stream = fixture.newStream({ logFile, sessionId: 101 });
   fixture.record(stream, descriptor);
+  for (const each of firstLengths) {
+    stream.offer(each);
+  }
+  fixture.settle();
   while (stream.position < length) {
     stream.offerMany(2000, new SeededRandom(seedOf(1)));
     fixture.settle();
@@ -163,6 +167,13 @@ describe('verify', () => {
     await run(command);
     expect(await run('verify', { checksum: 'CRC-32C', isComplete: true })).toBe(false);
     expect(output.at(-1)).toMatch(/NOT VERIFIED: .* has no checksums of the type given/);
+    expect(stateOf(0)).toEqual({ state: RecordingState.VALID, stopPosition });
+  });
+
+  it('does not take an empty message as proof that the kind of checksum is right', async () => {
+    const stopPosition = record(0, true, [0, 100]);
+    await run('checksum CRC-32');
+    expect(await run('verify', { checksum: 'CRC-32C', isComplete: true })).toBe(false);
     expect(stateOf(0)).toEqual({ state: RecordingState.VALID, stopPosition });
   });
 

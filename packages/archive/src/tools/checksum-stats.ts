@@ -3,7 +3,7 @@
  * Distinguishes a wrong checksum from a missing one. A recording has no flag that says whether it has checksums. A
  * frame without a checksum has its session id in the checksum field instead.
  */
-import { alignFrame, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
+import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { hasValidChecksum } from '../checksum/payload-checksums.ts';
 import type { FrameCursor } from '../storage/frame-cursor.ts';
@@ -32,7 +32,7 @@ export class ChecksumStats {
 
   add({ buffer, offset, frameLength, position }: FrameCursor): void {
     if (hasValidChecksum(this.#checksum, buffer, offset, alignFrame(frameLength))) {
-      this.hasAnyMatch = true;
+      this.hasAnyMatch ||= frameLength > DATA_HEADER_BLOCK_LENGTH; // an empty message matches every kind
       return;
     }
     this.isComplete = false;
