@@ -34,3 +34,18 @@ it.each(['ipc', 'spy', 'udp'] as const)(
   },
   120_000,
 );
+
+it('a latest reader does not go from a publisher that has ended back to an older one that was killed', async () => {
+  const publish: Operation = { kind: 'publish', count: 1, length: 8 };
+  const read: Operation = { kind: 'read', reader: 0, count: 1 };
+  const restart = (isKilled: boolean): Operation => ({ kind: 'restart', isKilled });
+  const run = new StreamRun('udp', 1);
+  await run.run([
+    { kind: 'join', isLatest: false, copy: false },
+    { kind: 'join', isLatest: true, copy: false },
+    ...[publish, restart(false), { kind: 'pause', durationMs: 300 } as const],
+    ...[publish, restart(true), publish, read, publish, restart(false), publish, read, publish, restart(false)],
+    ...[publish, read],
+  ]);
+  expect([...run.violations]).toEqual([]);
+});

@@ -51,7 +51,8 @@ export class LatestMessages {
     let isOlder = true;
     for (const other of images) {
       isOlder &&= other !== image;
-      if (other !== image && (isOlder ? isFirst || hasEnded(other) : hasEnded(other) && !hasEnded(image))) {
+      const isReplaced = hasEnded(other) && (isOlder || (!hasEnded(image) && this.#deliveringImages.has(other)));
+      if (isReplaced || (isOlder && isFirst)) {
         this.#keep(this.#readImage(other));
       }
     }
