@@ -5,6 +5,8 @@ import { BulkTransfer, JAVA_LIKE, type Path, type TransferOptions } from './bulk
 
 /** A stream on a long path needs this long to reach its rate. */
 const START_MS = 2000;
+/** The path model allows three more frames, which matters on a slow link. */
+const SPARE_BITS = 3 * 1408 * 8;
 
 async function started(path: Path, options?: TransferOptions): Promise<BulkTransfer> {
   const transfer = await BulkTransfer.start(path, options);
@@ -22,11 +24,14 @@ const paths = fc.record({
 it('on any path', async () => {
   await fc.assert(
     fc.asyncProperty(paths, fc.integer({ min: 1, max: 1000 }), async (path, seed) => {
-      const transfer = await started(path, { seed });
+      const transfer = await BulkTransfer.start(path, { seed });
+      const start = transfer.run(START_MS);
       const { utilisation, resentRatio, queueMs, stallMs } = transfer.run(4000);
       expect(utilisation).toBeGreaterThan(path.lossRate > 0 ? 0.85 : 0.9);
       expect(resentRatio).toBeLessThan(0.1);
-      expect(queueMs).toBeLessThan(path.rttMs + 10);
+      // After loss, a stream fills the queue like TCP until it counts as long. Otherwise TCP would take its share.
+      const ownQueueMs = start.resentRatio + resentRatio > 0 ? 20 : 10;
+      expect(queueMs).toBeLessThan(path.rttMs + ownQueueMs + SPARE_BITS / path.megabits / 1000);
       expect(stallMs).toBeLessThan(500);
       expect(transfer.errors).toEqual([]);
     }),
