@@ -26,7 +26,12 @@ export interface Outage {
   readonly mayBeOlder: boolean;
   /** The position from which the subscription has skipped the publisher's messages, if it has. */
   readonly missingFrom: number | undefined;
+  /** How long ago the archive has continued after a suspension. */
+  readonly sinceSuspensionMs: number;
 }
+
+/** After a suspension, the recording of a publisher that has given up stays active until its image times out. */
+const UNNOTICED_END_MS = 15_000;
 
 /** @returns the channel to store, with both ends of any gap. */
 export function channelWithGap(catalog: Catalog, start: Start, outage: Outage): string {
@@ -56,5 +61,6 @@ function gapStartOf(catalog: Catalog, start: Start, outage: Outage): number | un
   }
   // Nobody knows how much the previous publisher has sent after its recording stopped, so that counts as one byte.
   const previous = catalog.findLast({ feed: feedKeysOf(start)[0], includesDeleted: true });
-  return previous?.correlationId === INTERRUPTED ? startPosition - 1 : stated;
+  const mayHaveEnded = previous?.stopPosition === NULL_POSITION && outage.sinceSuspensionMs < UNNOTICED_END_MS;
+  return mayHaveEnded || previous?.correlationId === INTERRUPTED ? startPosition - 1 : stated;
 }

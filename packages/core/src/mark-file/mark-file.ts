@@ -23,7 +23,11 @@ export interface ClaimedMarkFile {
   readonly failedVersion: number | undefined;
 }
 
+const MIN_SUSPENSION_MS = 5000;
+
 export class MarkFile {
+  /** When the owner last continued after a suspension, by the wall clock. The monotonic clock may leave that out. */
+  resumedAtMs = Number.NEGATIVE_INFINITY;
   readonly path: string;
   /** The entire file. Before `signalReady`, the server writes its component-specific header fields here. */
   readonly buffer: AtomicBuffer;
@@ -31,6 +35,7 @@ export class MarkFile {
   readonly errorLog: AtomicBuffer;
   readonly #claimedFile: ClaimedMarkFile;
   readonly #removeExitHandler: () => void;
+  #activityMs = Number.POSITIVE_INFINITY;
   #isReady = false;
   #isClosed = false;
 
@@ -68,6 +73,8 @@ export class MarkFile {
         withFields`the mark file was removed while in use, probably with its directory: path=${this.path}: check the volume, and restart`,
       );
     }
+    this.resumedAtMs = nowMs - this.#activityMs > MIN_SUSPENSION_MS ? nowMs : this.resumedAtMs;
+    this.#activityMs = nowMs;
     if (this.#isReady) {
       header.putActive(nowMs);
     } else {

@@ -384,13 +384,15 @@ export class RecordingSubscription implements Session {
   }
 
   #channelToStore(image: Image, startPosition: number, missingFrom: number | undefined): string {
-    const { catalog, aeron } = this.#dependencies;
+    const { catalog, aeron, markFile, platform } = this.#dependencies;
     const { streamId, originalChannel } = this.info;
     const { sessionId, initialTermId, correlationId, sourceIdentity } = image;
     // Only the image of a local publisher has the registration id of its publication.
     const mayBeOlder = sourceIdentity !== 'aeron:ipc' || correlationId <= aeron.clientId;
     const start = { streamId, sessionId, initialTermId, originalChannel, startPosition };
-    const outage = { isResumed: this.#isResumed, isKept: this.requesters.first === undefined, mayBeOlder, missingFrom };
+    const isKept = this.requesters.first === undefined;
+    const sinceSuspensionMs = platform.clock.epochMs() - markFile.resumedAtMs;
+    const outage = { isResumed: this.#isResumed, isKept, mayBeOlder, missingFrom, sinceSuspensionMs };
     return this.requesters.isForCluster ? originalChannel : channelWithGap(catalog, start, outage);
   }
 

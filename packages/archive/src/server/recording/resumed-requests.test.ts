@@ -181,6 +181,23 @@ it.each([
   ]);
 });
 
+it.each([
+  ['just after a suspension', 15_000, 1000, 1],
+  ['long after a suspension', 15_000, 20_000, 0],
+  ['without a suspension', 0, 1000, 0],
+])('a recording that starts beside an active one %s', async (_, suspendedMs, laterMs, skippedBytes) => {
+  const { fixture, addPublication, send, replayAll } = await open();
+  await send('first');
+  // The monotonic clock of a server leaves a suspension out, so only the wall clock shows it.
+  fixture.host.setClockBy(suspendedMs);
+  await fixture.advance(laterMs, 20);
+  await send('last', await addPublication());
+  expect(await replayAll()).toEqual([
+    ['first', 0],
+    ['last', skippedBytes],
+  ]);
+});
+
 it('holds when a repeated call finds no publisher', async () => {
   const { fixture, connect, requester, addPublication, publication, send, restart, replayAll } = await open();
   await fixture.settle(requester.close());
