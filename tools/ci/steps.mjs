@@ -179,9 +179,9 @@ function step(name, command, minutes) {
   return { name, command: command.split(' '), limitMs: SLOW_MACHINE_FACTOR * minutes * 60_000 };
 }
 
-/** Such a step may have to wait for all the others. */
+/** Such a step may have to wait for all the others, including those of the release check. */
 function background(name, command) {
-  return { ...step(name, command, 25), isBackground: true };
+  return { ...step(name, command, 35), isBackground: true };
 }
 
 /** Divides the files of a jest command among several steps. */
