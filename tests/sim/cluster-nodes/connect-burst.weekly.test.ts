@@ -71,7 +71,7 @@ it('a session waits for its permit as long as the new leader contacts others of 
     const endMs = cluster.nowMs + TIMEOUT_MS;
     follower?.resume();
     await cluster.until(() => first.isConnected && first.session?.leaderMemberId !== leader.id);
-    // This is longer than the timeout of a session, and leaves the leader 1.7 s for its next SETUP frame.
+    // Wait only just past the session's timeout, because the leader needs up to 1.7 s more to repeat its SETUP frame.
     await cluster.advance(endMs + 100 - cluster.nowMs);
     expect(late.session?.leaderMemberId).toBe(leader.id);
     unreachable.delete(7001);

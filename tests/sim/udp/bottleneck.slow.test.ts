@@ -29,7 +29,7 @@ it('on any path', async () => {
       const { utilisation, resentRatio, queueMs, stallMs } = transfer.run(4000);
       expect(utilisation).toBeGreaterThan(path.lossRate > 0 ? 0.85 : 0.9);
       expect(resentRatio).toBeLessThan(0.1);
-      // After loss, a stream fills the queue like TCP until it counts as long. Otherwise TCP would take its share.
+      // After loss, the window grows like that of TCP, to keep its share beside TCP. That lengthens the queue.
       const ownQueueMs = start.resentRatio + resentRatio > 0 ? 20 : 10;
       expect(queueMs).toBeLessThan(path.rttMs + ownQueueMs + SPARE_BITS / path.megabits / 1000);
       expect(stallMs).toBeLessThan(500);

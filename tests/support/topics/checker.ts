@@ -137,7 +137,7 @@ class TopicCheck {
   #collect(seen: readonly Seen[]): void {
     for (const [call, { outcome, offset, began, ended }] of this.#publishes) {
       if (outcome === 'stored' && offset !== DELAYED) {
-        // Either cluster may have answered a call that spans a restore, so only the message's time tells the era.
+        // If the cluster was restored during a call, only the message's timestamp shows which of the two logs got it.
         const isSure = this.#eraAt(began.timeMs) === this.#eraAt((ended as Moment).timeMs);
         const timeMs = (isSure ? ended : seen.find((each) => each.call === call))?.timeMs;
         if (timeMs !== undefined) {

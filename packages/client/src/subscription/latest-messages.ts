@@ -51,6 +51,7 @@ export class LatestMessages {
     let isOlder = true;
     for (const other of images) {
       isOlder &&= other !== image;
+      // An ended publisher precedes a running one, unless it is the newer one and has delivered nothing yet.
       const isReplaced = hasEnded(other) && (isOlder || (!hasEnded(image) && this.#deliveringImages.has(other)));
       if (isReplaced || (isOlder && isFirst)) {
         this.#keep(this.#readImage(other));

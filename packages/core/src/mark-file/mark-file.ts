@@ -23,6 +23,7 @@ export interface ClaimedMarkFile {
   readonly failedVersion: number | undefined;
 }
 
+/** A longer time between two updates, which are due every second, counts as a suspension. */
 const MIN_SUSPENSION_MS = 5000;
 
 export class MarkFile {

@@ -81,7 +81,7 @@ export function diagnoseSubjects(driver: DriverState, flows: readonly Flow[]): F
       .filter((reader) => reader.droppedMessages.recent > 0 || reader.behindMs >= MIN_REPORTED_DURATION_MS)
       .map(({ name, queuedBytes, droppedMessages: { recent, value } }) => ({
         code: recent > 0 ? 'SUBJECT_MESSAGES_DROPPED' : 'SUBJECT_SUBSCRIBER_BEHIND',
-        // The total decides, because a short observation may miss the moments in which the queue overflows.
+        // Earlier drops count too, because the queue overflows only now and then, and `--explain` watches for 3 s.
         severity: value > 0 && queuedBytes > 0 ? 'critical' : 'warning',
         driverId: driver.id,
         flowKey: own.find((flow) => name.startsWith(`${flow.readers[0]?.subscriber.client.name}@`))?.key,

@@ -41,7 +41,7 @@ export function retirementAdviceOf(members: readonly MemberState[], drivers: rea
   const archives = drivers.flatMap(({ archives, status }) =>
     archives.filter(({ stop }) => stop || status === 'stopped'),
   );
-  // The counters of the servers remain in the directory of a driver that has crashed.
+  // A crashed driver's directory still has its servers' counters, so the finding stays until that is deleted too.
   const crashed = drivers.filter(({ hasShutDown, status }) => status === 'stopped' && !hasShutDown);
   const directories = new Set([...members, ...archives, ...crashed].flatMap(({ directory }) => directory ?? []));
   return `If you no longer need the data, delete ${[...directories].join(', ') || 'its directory'}.`;

@@ -391,7 +391,7 @@ export class RecordingSubscription implements Session {
     const mayBeOlder = sourceIdentity !== 'aeron:ipc' || correlationId <= aeron.clientId;
     const start = { streamId, sessionId, initialTermId, originalChannel, startPosition };
     const isKept = this.requesters.first === undefined;
-    const sinceSuspensionMs = platform.clock.epochMs() - markFile.resumedAtMs;
+    const sinceSuspensionMs = Math.abs(platform.clock.epochMs() - markFile.resumedAtMs); // the clock may be set back
     const outage = { isResumed: this.#isResumed, isKept, mayBeOlder, missingFrom, sinceSuspensionMs };
     return this.requesters.isForCluster ? originalChannel : channelWithGap(catalog, start, outage);
   }

@@ -182,19 +182,36 @@ it.each([
 });
 
 it.each([
-  ['just after a suspension', 15_000, 1000, 1],
-  ['long after a suspension', 15_000, 20_000, 0],
-  ['without a suspension', 0, 1000, 0],
-])('a recording that starts beside an active one %s', async (_, suspendedMs, laterMs, skippedBytes) => {
+  ['just after a suspension', [15_000], 1000, 1],
+  ['long after a suspension', [15_000], 20_000, 0],
+  ['without a suspension', [0], 1000, 0],
+  ['after a wrong clock was set back', [3_600_000, -3_600_000], 2000, 0],
+])('a recording that starts beside an active one %s', async (_, clockStepsMs, laterMs, skippedBytes) => {
   const { fixture, addPublication, send, replayAll } = await open();
   await send('first');
-  // The monotonic clock of a server leaves a suspension out, so only the wall clock shows it.
-  fixture.host.setClockBy(suspendedMs);
-  await fixture.advance(laterMs, 20);
+  // A suspension looks like a forward step of the wall clock, because a server's monotonic clock does not count it.
+  for (const stepMs of clockStepsMs) {
+    fixture.host.setClockBy(stepMs);
+    await fixture.advance(laterMs, 20);
+  }
   await send('last', await addPublication());
   expect(await replayAll()).toEqual([
     ['first', 0],
     ['last', skippedBytes],
+  ]);
+});
+
+it('stores no gap after a suspension if the previous publisher has ended completely', async () => {
+  const { fixture, subscriber, addPublication, publication, send, replayAll } = await open();
+  await send('first');
+  fixture.host.setClockBy(15_000);
+  subscriber.poll(() => undefined, 10);
+  publication.close();
+  await fixture.advance(4000, 20);
+  await send('last', await addPublication());
+  expect(await replayAll()).toEqual([
+    ['first', 0],
+    ['last', 0],
   ]);
 });
 
