@@ -21,7 +21,6 @@ import {
   putEndOfStreamPosition,
   putIsConnected,
   putIsPublicationRevoked,
-  readLogParameters,
   readResolutionEntry,
   rotateLog,
   SYSTEM_COUNTERS,
@@ -29,6 +28,7 @@ import {
   writeCncMetadata,
   writeResolutionEntry,
 } from '@aeron/codecs/internal';
+import { readLogParameters } from '@aeron/codecs/testing/read-log-parameters';
 import {
   AtomicBuffer,
   BroadcastTransmitter,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { AeronError, type AtomicBuffer, INT64_MAX_AS_NUMBER, isAeronError } from '@aeron/core/internal';
+import { readLogParameters } from '../testing/read-log-parameters.ts';
 import { createLog, MemoryMapper, testParameters } from '../testing/test-log.ts';
 import {
   LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET,
@@ -14,7 +15,7 @@ import {
 } from './generated/log-metadata.ts';
 import { LogBufferType } from './log-buffer-descriptor.ts';
 import { LogBuffers } from './log-buffers.ts';
-import { type LogParameters, readLogParameters } from './log-parameters.ts';
+import type { LogParameters } from './log-parameters.ts';
 import {
   activeTransportCount,
   endOfStreamPosition,

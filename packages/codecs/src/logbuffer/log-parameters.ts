@@ -37,7 +37,7 @@ export interface LogParameters extends Partial<NumberFields>, Partial<BooleanFie
 type NumberFields = Readonly<Record<(typeof INT32_FIELDS | typeof INT64_FIELDS)[number][0], number>>;
 type BooleanFields = Readonly<Record<(typeof BOOLEAN_FIELDS)[number][0], boolean>>;
 
-const INT32_FIELDS = [
+export const INT32_FIELDS = [
   ['initialTermId', offsets.LOG_METADATA_INITIAL_TERM_ID_OFFSET],
   ['termLength', offsets.LOG_METADATA_TERM_LENGTH_OFFSET],
   ['mtuLength', offsets.LOG_METADATA_MTU_LENGTH_OFFSET],
@@ -53,7 +53,7 @@ const INT32_FIELDS = [
   ['maxResend', offsets.LOG_METADATA_MAX_RESEND_OFFSET],
 ] as const;
 
-const INT64_FIELDS = [
+export const INT64_FIELDS = [
   ['correlationId', offsets.LOG_METADATA_CORRELATION_ID_OFFSET],
   ['responseCorrelationId', offsets.LOG_METADATA_RESPONSE_CORRELATION_ID_OFFSET],
   ['lingerTimeoutNs', offsets.LOG_METADATA_LINGER_TIMEOUT_NS_OFFSET],
@@ -62,7 +62,7 @@ const INT64_FIELDS = [
   ['untetheredRestingTimeoutNs', offsets.LOG_METADATA_UNTETHERED_RESTING_TIMEOUT_NS_OFFSET],
 ] as const;
 
-const BOOLEAN_FIELDS = [
+export const BOOLEAN_FIELDS = [
   ['group', offsets.LOG_METADATA_GROUP_OFFSET],
   ['isResponse', offsets.LOG_METADATA_IS_RESPONSE_OFFSET],
   ['rejoin', offsets.LOG_METADATA_REJOIN_OFFSET],
@@ -95,30 +95,6 @@ export function initialiseLog(metadata: AtomicBuffer, parameters: LogParameters)
     initialiseTails(metadata, parameters.initialTermId, parameters.termId, parameters.termOffset);
   }
   putEndOfStreamPosition(metadata, INT64_MAX_AS_NUMBER);
-}
-
-/** Reads the parameters that `initialiseLog` wrote. `termId` and `termOffset` come from the default frame header. */
-export function readLogParameters(metadata: AtomicBuffer): Required<LogParameters> {
-  const header = offsets.LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET;
-  const fields: Record<string, number | boolean> = {};
-  for (const [field, offset] of INT32_FIELDS) {
-    fields[field] = metadata.getInt32(offset);
-  }
-  for (const [field, offset] of INT64_FIELDS) {
-    fields[field] = metadata.getRoundedInt64Unaligned(offset);
-  }
-  for (const [field, offset] of BOOLEAN_FIELDS) {
-    fields[field] = metadata.getUint8(offset) === 1;
-  }
-  return {
-    ...(fields as unknown as Required<LogParameters>),
-    type: metadata.getUint8(offsets.LOG_METADATA_TYPE_OFFSET) as LogBufferTypeCode,
-    entityTag: metadata.getBigInt64(offsets.LOG_METADATA_ENTITY_TAG_OFFSET),
-    sessionId: metadata.getInt32(header + DATA_HEADER_SESSION_ID_OFFSET),
-    streamId: metadata.getInt32(header + DATA_HEADER_STREAM_ID_OFFSET),
-    termId: metadata.getInt32(header + DATA_HEADER_TERM_ID_OFFSET),
-    termOffset: metadata.getInt32(header + DATA_HEADER_TERM_OFFSET_OFFSET),
-  };
 }
 
 // Writes the default frame header, with the initial term id and the start offset, as Java Aeron does.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ErrorCode, isConnected, putClientThread, readLogParameters } from '@aeron/codecs/internal';
+import { ErrorCode, isConnected, putClientThread } from '@aeron/codecs/internal';
+import { readLogParameters } from '@aeron/codecs/testing/read-log-parameters';
 import { ConductorHarness, onlyEvent, type ReceivedEvent } from '../testing/conductor-harness.ts';
 
 const CLIENT = 500;

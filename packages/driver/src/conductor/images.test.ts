@@ -3,9 +3,9 @@ import {
   activeTransportCount,
   LossReportEntryFlyweight,
   lossReportPath,
-  readLogParameters,
   SETUP_GROUP_FLAG,
 } from '@aeron/codecs/internal';
+import { readLogParameters } from '@aeron/codecs/testing/read-log-parameters';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { onlyEvent } from '../testing/conductor-harness.ts';
 import {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { endOfStreamPosition, isConnected, readLogParameters } from '@aeron/codecs/internal';
+import { endOfStreamPosition, isConnected } from '@aeron/codecs/internal';
+import { readLogParameters } from '@aeron/codecs/testing/read-log-parameters';
 import { INT64_MAX_AS_NUMBER } from '@aeron/core/internal';
 import { onlyEvent } from '../testing/conductor-harness.ts';
 import {

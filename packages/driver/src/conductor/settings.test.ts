@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { readLogParameters, SETUP_GROUP_FLAG } from '@aeron/codecs/internal';
+import { SETUP_GROUP_FLAG } from '@aeron/codecs/internal';
+import { readLogParameters } from '@aeron/codecs/testing/read-log-parameters';
 import { CachedClock } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/internal-testing';
 import { type DriverOptions, resolveDriverConfig } from '../config/driver-config.ts';
