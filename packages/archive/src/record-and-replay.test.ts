@@ -79,7 +79,9 @@ describeUnless(NOT_POSIX)('a recording', () => {
     const stopPosition = publisher.position;
     expect(fixture.valueOf(recordingPosition)).toBe(stopPosition);
     stopRecording();
-    expect(fixture.recorderReplies).toEqual([{ type: 'recordingStopped', recordingId: 3, position: stopPosition }]);
+    expect(fixture.recorderReplies).toEqual([
+      { type: 'recordingStopped', recordingId: 3, position: stopPosition, lastWriteNs: expect.any(Number) },
+    ]);
 
     const replay = fixture.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: stopPosition });
     expect(receive(replay)).toEqual(sent);
@@ -127,7 +129,7 @@ describeUnless(NOT_POSIX)('a recording', () => {
     publisher.endStream();
     fixture.settle();
     expect(fixture.recorderReplies).toEqual([
-      { type: 'recordingStopped', recordingId: 3, position: publisher.position },
+      { type: 'recordingStopped', recordingId: 3, position: publisher.position, lastWriteNs: expect.any(Number) },
     ]);
   });
 
@@ -143,7 +145,12 @@ describeUnless(NOT_POSIX)('a recording', () => {
     fixture.settle();
     expect(fixture.counters.getCounterValue(counterId)).toBe(77);
     expect(fixture.recorderReplies).toEqual([
-      { type: 'recordingStopped', recordingId: 3, position: fixture.valueOf(recordingPosition) },
+      {
+        type: 'recordingStopped',
+        recordingId: 3,
+        position: fixture.valueOf(recordingPosition),
+        lastWriteNs: expect.any(Number),
+      },
     ]);
   });
 

@@ -131,3 +131,21 @@ it.each([undefined, 40 * 1024, 200 * 1024])(
     );
   },
 );
+
+// Each stream fills less than a segment, so only the times of the last writes tell which recording is newer.
+it.each(
+  [
+    [2, 1, 2],
+    [1, 2, 1],
+    [1, -HOUR_MS, 2, 1],
+    [2, 1, -HOUR_MS, 2],
+    [1, HOUR_MS, 2, -HOUR_MS, 1],
+  ].map((steps) => [steps]),
+)('a disk limit keeps the recording that was written last, with the streams and clock steps %j', (steps) =>
+  check(
+    steps.map((each) =>
+      Math.abs(each) === HOUR_MS ? { type: 'step', ms: each } : { type: 'publish', streamId: each, bursts: 1 },
+    ) as Operation[],
+    40 * 1024,
+  ),
+);

@@ -111,6 +111,8 @@ export interface RecordingStoppedReply {
   readonly recordingId: number;
   /** All data before this position is in the segment files. */
   readonly position: number;
+  /** The `nanoTime` of the last write, if there was one and the recording has not failed. */
+  readonly lastWriteNs?: number | undefined;
   readonly error?: ArchiveFailure;
 }
 

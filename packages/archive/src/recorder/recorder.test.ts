@@ -82,7 +82,7 @@ it('a recording whose image is gone ends only when it has all frames of the log'
   wait(fixture, 20);
   expect(stream.position).toBeGreaterThan(0);
   expect(ofType(fixture, 'recordingStopped')).toEqual([
-    { type: 'recordingStopped', recordingId: 3, position: stream.position },
+    { type: 'recordingStopped', recordingId: 3, position: stream.position, lastWriteNs: expect.any(Number) },
   ]);
 });
 
@@ -124,7 +124,7 @@ describe('background syncs', () => {
     fixture.sendToRecorder({ type: 'stopRecording', recordingId: 3 });
     wait(fixture, 5);
     expect(fixture.recorderReplies).toEqual([
-      { type: 'recordingStopped', recordingId: 3, position: stream.position },
+      { type: 'recordingStopped', recordingId: 3, position: stream.position, lastWriteNs: expect.any(Number) },
       { type: 'recordingDurable', recordingId: 3, position: stream.position, revision: 0 },
     ]);
   });

@@ -321,7 +321,8 @@ export class Recorder implements Agent {
     this.#warnIfFull(error);
     this.#runReportingErrors(() => session.close());
     if (error === undefined) {
-      this.#queues.replies.send({ type: 'recordingStopped', recordingId, position });
+      const lastWriteNs = Number.isFinite(session.lastWriteNs) ? session.lastWriteNs : undefined;
+      this.#queues.replies.send({ type: 'recordingStopped', recordingId, position, lastWriteNs });
     } else {
       this.#cleanupTasks.push(this.#cleanUpFailedRecording(session, position, error));
       this.#cleanupJob.wake();

@@ -29,6 +29,8 @@ export interface RetainedSegment {
   readonly modifiedMs: number;
   /** The modification time that the file system shows, if `modifiedMs` is on another clock. */
   readonly fileTimeMs?: number;
+  /** Whether `modifiedMs` was measured, and not derived from the wall clock. */
+  readonly isExact?: boolean;
   /** Whether it is the segment of an active recording that has no data yet. */
   readonly isEmpty?: boolean;
   /** The length of the segment's time file, if it counts towards `maxBytes`. */
@@ -53,7 +55,7 @@ export interface RetainedRecording {
 export function retainedRecording(
   descriptor: RecordingDescriptor,
   basePositions: readonly number[] = [],
-  timesOf: (basePosition: number) => Pick<RetainedSegment, 'modifiedMs' | 'fileTimeMs'>,
+  timesOf: (basePosition: number) => Omit<RetainedSegment, 'basePosition'>,
 ): RetainedRecording {
   const firstBase = segmentBasePosition(descriptor, descriptor.startPosition);
   const segments = basePositions
@@ -149,7 +151,9 @@ export function oldestFirst(recordings: readonly RetainedRecording[]): SegmentCa
       fileTimeMs = Math.max(fileTimeMs, fileTimesMs[candidate.index] as number);
       ranked.push({ candidate, orderMs, era, fileTimeMs });
     }
-    lastStoppedMs = isActive(recording) ? lastStoppedMs : Math.max(lastStoppedMs, orderMs);
+    // A later era follows an end that is only estimated. A recording with a measured end may have overlapped it.
+    const isEndEstimated = !isActive(recording) && !segments.some(({ isExact }) => isExact);
+    lastStoppedMs = isEndEstimated ? Math.max(lastStoppedMs, orderMs) : lastStoppedMs;
   }
   return ranked
     .sort((a, b) => a.orderMs - b.orderMs || a.era - b.era || a.fileTimeMs - b.fileTimeMs)

@@ -27,6 +27,7 @@ import { HEARTBEAT_INTERVAL_NS, Heartbeat, StallReporter } from '../base/heartbe
 import { cycleTracker } from '../base/server-counters.ts';
 import type { ArchiveQueueContents } from './archive-agents.ts';
 import type { ControlSessions } from './control-sessions.ts';
+import { hasRetention } from './retention.ts';
 import type { ServerOperations } from './server-operations.ts';
 
 /** The interval at which the conductor polls its Aeron client and updates its counters. */
@@ -50,7 +51,17 @@ export class ArchiveConductor implements Agent {
   readonly #controlSessions: ControlSessions;
   readonly #recorderReplies: AgentInbox<RecorderReply>;
   readonly #replayerReplies: AgentInbox<ReplayerReply>;
-  readonly #onRecorderReply = (reply: RecorderReply): void => this.#archive.recordings.onReply(reply);
+  readonly #onRecorderReply = (reply: RecorderReply): void => {
+    const { recordings, segmentTimes, dependencies } = this.#archive;
+    recordings.onReply(reply);
+    // Without limits, no listing would ever remove the time again.
+    if (
+      reply.type === 'recordingStopped' &&
+      (hasRetention(dependencies.config) || dependencies.diskLimits.length > 0)
+    ) {
+      segmentTimes.onStopped(dependencies.catalog.find(reply.recordingId), reply);
+    }
+  };
   readonly #onReplayerReply = (reply: ReplayerReply): void => this.#archive.replays.onReply(reply);
   readonly #ownsThread: boolean;
   readonly #maxTickDelayNs: number;

@@ -7,6 +7,7 @@
 // wall clock at startup and the current wall clock, and the lower result is used.
 import { type Clock, DELETION_DELAY_MS, elapsedNs, LARGE_CLOCK_STEP_MS, NS_PER_MS } from '@aeron/core/internal';
 import { segmentBasePosition } from '../../common/segment-files.ts';
+import type { RecordingStoppedReply } from '../../recorder/recorder-commands.ts';
 import { startsBehindInFiles } from '../../storage/previous-recording.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { RetainedSegment } from '../../storage/retention-plan.ts';
@@ -17,7 +18,7 @@ interface SegmentObservation {
   lastCheckedMs: number;
   startsBehind?: boolean;
   /** The file's wall-clock modification time, and the monotonic time range in which the write happened. */
-  write?: { readonly modifiedMs: number; readonly earliestMs: number; readonly latestMs: number };
+  write?: Readonly<{ modifiedMs: number; earliestMs: number; latestMs: number; isExact?: boolean }>;
 }
 
 export class SegmentTimes {
@@ -93,15 +94,24 @@ export class SegmentTimes {
     return timesMs;
   }
 
+  /** The recorder knows the time of its last write, which no step of the wall clock can distort. */
+  onStopped(recording: RecordingDescriptor | undefined, { position, lastWriteNs }: RecordingStoppedReply): void {
+    const base = recording === undefined ? -1 : segmentBasePosition(recording, position - 1);
+    if (recording !== undefined && lastWriteNs !== undefined && this.#store.has(recording.recordingId, base)) {
+      const writtenMs = this.nowMs - (this.#clock.nanoTime() - lastWriteNs) / NS_PER_MS;
+      const modifiedMs = this.#store.modifiedMs(recording.recordingId, base);
+      const write = { modifiedMs, earliestMs: writtenMs, latestMs: writtenMs, isExact: true };
+      this.#observations.set(`${recording.recordingId}-${base}`, { lastCheckedMs: writtenMs, write });
+    }
+  }
+
   /** Returns when a segment was last written, in monotonic time. `notBeforeMs` is a lower bound in wall-clock time. */
-  timesOf(
-    recordingId: number,
-    basePosition: number,
-    notBeforeMs = 0,
-  ): Pick<RetainedSegment, 'modifiedMs' | 'fileTimeMs'> {
+  timesOf(recordingId: number, basePosition: number, notBeforeMs = 0): Omit<RetainedSegment, 'basePosition'> {
     const { nowMs } = this;
     const modifiedMs = this.#store.modifiedMs(recordingId, basePosition);
-    const observation = this.#observations.get(`${recordingId}-${basePosition}`) ?? { lastCheckedMs: nowMs };
+    const name = `${recordingId}-${basePosition}`;
+    // A file that the last listing lacks was written at some time since then.
+    const observation = this.#observations.getOrInsert(name, { lastCheckedMs: this.#lastListedMs });
     if (observation.write?.modifiedMs !== modifiedMs) {
       observation.write = { modifiedMs, earliestMs: observation.lastCheckedMs, latestMs: nowMs };
     }
@@ -109,8 +119,8 @@ export class SegmentTimes {
     // If the wall clock has jumped since the start, use whichever offset makes the data look younger.
     const offsetMs = Math.min(this.#startupWallClockOffsetMs, this.#clock.epochMs() - nowMs);
     const wallMs = Math.max(modifiedMs, notBeforeMs);
-    const { earliestMs, latestMs } = observation.write;
-    return { modifiedMs: Math.min(Math.max(wallMs - offsetMs, earliestMs), latestMs), fileTimeMs: modifiedMs };
+    const { earliestMs, latestMs, isExact = false } = observation.write;
+    return { modifiedMs: Math.min(Math.max(wallMs - offsetMs, earliestMs), latestMs), fileTimeMs: modifiedMs, isExact };
   }
 
   /** Whether a recording has the mark `BEHIND`. It is read only once if the recording has stopped. */
