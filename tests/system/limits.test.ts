@@ -15,7 +15,7 @@ import { freeAddress } from '../support/ports.ts';
 import { describeUnless } from '../support/skips.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
 import { type SystemFixture, withFixture } from '../support/system-fixture.ts';
-import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
+import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
 jest.setTimeout(120_000);
@@ -85,8 +85,11 @@ const REACH: Readonly<Record<string, (fixture: SystemFixture) => Promise<unknown
     await using aeron = await Aeron.connect({ aeronDirectoryName, errorHandler: () => undefined });
     await aeron.addSubscription(SMALL_IPC, 1);
     const driver = fixture.view(aeronDirectoryName);
-    for (let left = 600; left > 0 && driver.system('CLIENT_TIMEOUTS') === 0; left--) {
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+    const block = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+    // The driver counts from the last heartbeat, so it can remove a client whose pause is still below the limit.
+    block(SHORT_TIMEOUT_MS + 1);
+    for (let left = 600; left > 0 && driver.counters().some(({ label }) => /^client-heartbeat/.test(label)); left--) {
+      block(100);
     }
     await until(
       () => aeron.isClosed,

@@ -8,7 +8,7 @@ import { Aeron } from '@aeron/client';
 import { Child } from '../support/child.ts';
 import { itUnless, NOT_LINUX, NOT_ROOT } from '../support/skips.ts';
 import { stopDriver, withFixture } from '../support/system-fixture.ts';
-import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
+import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
 import { until } from '../support/until.ts';
@@ -119,7 +119,8 @@ const isKnown = () => {
   counters.forEach((_value, id) => { found ||= counters.getCounterLabel(id).startsWith('client-heartbeat'); });
   return found;
 };
-while (isKnown());
+const limitMs = performance.now() + ${SHORT_TIMEOUT_MS};
+while (isKnown() || performance.now() <= limitMs);
 for await (const message of subscription);
 `;
       const { stderr } = await program(fixture.directory, text).ended;
