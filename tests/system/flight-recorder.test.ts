@@ -51,6 +51,27 @@ async function untilRead(reader: Child, last: object) {
   return report;
 }
 
+/** Waits until the archive has reached the end of a stream, and its publisher has learnt of the last recording. */
+async function untilCaughtUp(archive: ArchiveClient, source: Child, streamId: number, position: number) {
+  const look = async () => {
+    const recordings = await Array.fromAsync(archive.recordings({ streamId }));
+    const gaps: (RecordingGap & { streamId: number })[] = (await reportOf(source)).gaps;
+    const reported = gaps.filter((gap) => gap.streamId === streamId);
+    const { recordingId = -1, skippedBytes } = recordings.at(-1) ?? {};
+    const isReported = !skippedBytes || reported.at(-1)?.recordingId === recordingId;
+    return { recordings, reported, isReported, recorded: await archive.getMaxRecordedPosition(recordingId) };
+  };
+  let state = await look();
+  await until(
+    async () => {
+      state = await look();
+      return state.recorded === position && state.isReported;
+    },
+    () => `the position ${position} is recorded: ${JSON.stringify(state, ['recorded', 'isReported'])}`,
+  );
+  return state;
+}
+
 async function startArchive(fixture: SystemFixture, directory: string, archiveDirectory: string) {
   const child = fixture.start(ARCHIVE, [
     '--existing-driver',
@@ -143,18 +164,14 @@ it.each(variants([2000, 20_000], (pauseMs) => pauseMs === 2000))(
       await sleep(500);
       await reportOf(source);
       await sleep(200);
-      const { last, rejected, gaps } = await reportOf(source);
+      const { last, rejected, positions } = await reportOf(source);
 
       expect(rejected).toEqual([]);
       expect(await untilRead(control, last)).toMatchObject({ counts: last, faults: [], skippedBytes: 0 });
       expect(await untilRead(viewer, last)).toMatchObject({ faults: [] });
       await using archive = await ArchiveClient.connect({ aeronDirectoryName: directory });
       for (const { streamId, length } of ROBOT) {
-        const recordings = [];
-        for await (const recording of archive.recordings({ streamId })) {
-          recordings.push(recording);
-        }
-        const reported = (gaps as (RecordingGap & { streamId: number })[]).filter((gap) => gap.streamId === streamId);
+        const { recordings, reported } = await untilCaughtUp(archive, source, streamId, positions[streamId]);
         expect(reported.length).toBeGreaterThanOrEqual(streamId === 1 ? 2 : 1);
         expect(recordings.flatMap(({ skippedBytes }) => skippedBytes ?? [])).toEqual(
           reported.map((gap) => gap.toPosition - gap.fromPosition),
@@ -170,7 +187,8 @@ it.each(variants([2000, 20_000], (pauseMs) => pauseMs === 2000))(
             [previous, isFirst] = [sequence, false];
           }
         }
-        expect(previous).toBe(last[streamId]);
+        // A slow archive can also be overrun by the last messages. The last gap then ends where the stream does.
+        expect(previous === last[streamId]).toBe(reported.at(-1)?.toPosition !== positions[streamId]);
       }
     }),
 );

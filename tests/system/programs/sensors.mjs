@@ -8,7 +8,7 @@ import { Aeron } from '@aeron/client';
 const [role, aeronDirectoryName, channel, sensorsText] = process.argv.slice(2);
 /** Each is `{ streamId, length, hertz }`. Without `hertz`, the sensor publishes as fast as it can. */
 const sensors = JSON.parse(sensorsText);
-const report = { counts: {}, last: {}, rejected: [], gaps: [], skippedBytes: 0, faults: [] };
+const report = { counts: {}, last: {}, positions: {}, rejected: [], gaps: [], skippedBytes: 0, faults: [] };
 const options = { aeronDirectoryName, errorHandler: () => undefined };
 let isRunning = true;
 process.on('SIGUSR2', () => {
@@ -32,6 +32,7 @@ async function publish(publication, { streamId, length, hertz }) {
       }
     }
     report.last[streamId] = sequence;
+    report.positions[streamId] = publication.position;
     const waitMs = hertz === undefined ? 0 : startMs + (1000 * sequence) / hertz - performance.now();
     if (waitMs > 0) {
       await sleep(waitMs);
