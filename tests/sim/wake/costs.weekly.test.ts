@@ -22,12 +22,13 @@ const BOUNDS: [table: 'alone' | 'mebibyte' | 'shortMessages', measure: Measure, 
   ['alone', 'fileCalls', 11],
   ['alone', 'wakeUps', 13],
   // The congestion window divides a burst. A static window of 2 MiB needs 116 visits and 20 wake-ups.
-  ['mebibyte', 'visits', 185],
-  ['mebibyte', 'systemCalls', 190],
-  ['mebibyte', 'wakeUps', 30],
+  // The streams to one host share that window, which costs another 3 to 6 %.
+  ['mebibyte', 'visits', 190],
+  ['mebibyte', 'systemCalls', 200],
+  ['mebibyte', 'wakeUps', 32],
   ['mebibyte', 'bytes', 42 * MIB],
   // A static window needs 79.
-  ['shortMessages', 'systemCalls', 97],
+  ['shortMessages', 'systemCalls', 100],
   ['shortMessages', 'fileCalls', 27],
 ];
 
