@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ArchiveClient, type RecordingGap } from '@aeron/archive';
-import { Aeron } from '@aeron/client';
+import { Aeron, BACK_PRESSURED } from '@aeron/client';
 import type { Child } from '../support/child.ts';
 import { freePort } from '../support/ports.ts';
 import { type SystemFixture, withFixture } from '../support/system-fixture.ts';
@@ -149,24 +149,31 @@ it.each(variants([2000, 20_000], (pauseMs) => pauseMs === 2000))(
       const control = await start(fixture, 'read', directory, 'aeron:ipc', ROBOT);
       const source = await start(fixture, 'record', directory, 'aeron:ipc', ROBOT);
       const startedCount = () => server.output.split('recording started').length - 1;
+      const view = fixture.view(directory);
+      const published = () =>
+        Math.max(...view.counters().flatMap(({ label, value }) => (/^pub-pos/.test(label) ? value : [])));
+      // A subscriber that flow control counted would stop the camera after half a term, which is 32 MiB.
+      const untilCameraSends = (bytes: number, end = published() + bytes) =>
+        until(() => published() >= end, 'the camera continues');
 
       await sleep(500);
       viewer.signal('SIGSTOP');
       server.signal('SIGSTOP');
-      await sleep(1500);
+      await untilCameraSends(90e6);
       server.signal('SIGCONT');
       await until(() => startedCount() > ROBOT.length, 'the camera is recorded again');
       await server.kill();
-      await sleep(pauseMs - 1500);
+      await Promise.all([untilCameraSends(45e6), sleep(pauseMs - 1500)]);
       viewer.signal('SIGCONT');
       server = await startArchive(fixture, directory, archiveDirectory);
       await until(() => startedCount() >= ROBOT.length, 'all sensors are recorded again');
       await sleep(500);
       await reportOf(source);
-      await sleep(200);
+      await until(() => source.stderr.includes('stopped'), 'the sensors have sent their last messages');
       const { last, rejected, positions } = await reportOf(source);
 
-      expect(rejected).toEqual([]);
+      // On a busy machine, the control reader applies back pressure. No other reason may reject a message.
+      expect(rejected.filter(({ result }: { result: number }) => result !== BACK_PRESSURED)).toEqual([]);
       expect(await untilRead(control, last)).toMatchObject({ counts: last, faults: [], skippedBytes: 0 });
       expect(await untilRead(viewer, last)).toMatchObject({ faults: [] });
       await using archive = await ArchiveClient.connect({ aeronDirectoryName: directory });

@@ -76,4 +76,5 @@ if (role === 'read') {
   const publications = await Promise.all(sensors.map(add));
   console.error('ready');
   await Promise.all(sensors.map((sensor, index) => publish(publications[index], sensor)));
+  console.error('stopped');
 }
