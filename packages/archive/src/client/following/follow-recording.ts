@@ -348,6 +348,7 @@ export class RecordingFollower {
       if (
         failure === undefined &&
         session.state === 'CONNECTED' &&
+        !session.aeron.isClosed && // a client that fails closes its images, and reports the cause itself
         replay.image.isClosed &&
         !replay.image.isEndOfStream
       ) {
