@@ -248,8 +248,9 @@ export const TABLE = {
         livesBriefly: gets(...UNRECORDED, 'TIMEOUT'),
         fillsDisk: gets(...UNRECORDED, 'STORAGE_SPACE'),
       }),
-      'its driver': driver(UNRECORDED, { moves: gets(...UNRECORDED) }),
-      itself: itself(UNRECORDED),
+      // An application that closes at once learns from `close` of its unrecorded messages.
+      'its driver': driver([...UNRECORDED, 'NOT_DELIVERED'], { moves: gets(...UNRECORDED) }),
+      itself: itself([...UNRECORDED, 'NOT_DELIVERED']),
     },
   },
   recoveringPublication: {
