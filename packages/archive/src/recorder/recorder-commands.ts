@@ -111,8 +111,8 @@ export interface RecordingStoppedReply {
   readonly recordingId: number;
   /** All data before this position is in the segment files. */
   readonly position: number;
-  /** The `nanoTime` of the last write, if there was one and the recording has not failed. */
-  readonly lastWriteNs?: number | undefined;
+  /** The `nanoTime` of the last write, or -Infinity if there was none. A failed recording omits it. */
+  readonly lastWriteNs?: number;
   readonly error?: ArchiveFailure;
 }
 

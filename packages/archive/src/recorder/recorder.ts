@@ -312,7 +312,7 @@ export class Recorder implements Agent {
   }
 
   #endSession(session: RecordingSession): void {
-    const { recordingId, position, failure: error } = session;
+    const { recordingId, position, lastWriteNs, failure: error } = session;
     session.publishPosition(this.#dependencies.clock.nanoTime());
     const recording = this.#recordings.get(recordingId);
     if (recording?.session === session) {
@@ -321,7 +321,6 @@ export class Recorder implements Agent {
     this.#warnIfFull(error);
     this.#runReportingErrors(() => session.close());
     if (error === undefined) {
-      const lastWriteNs = Number.isFinite(session.lastWriteNs) ? session.lastWriteNs : undefined;
       this.#queues.replies.send({ type: 'recordingStopped', recordingId, position, lastWriteNs });
     } else {
       this.#cleanupTasks.push(this.#cleanUpFailedRecording(session, position, error));

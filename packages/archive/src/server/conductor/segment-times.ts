@@ -97,8 +97,8 @@ export class SegmentTimes {
   /** The recorder knows the time of its last write, which no step of the wall clock can distort. */
   onStopped(recording: RecordingDescriptor | undefined, { position, lastWriteNs }: RecordingStoppedReply): void {
     const base = recording === undefined ? -1 : segmentBasePosition(recording, position - 1);
-    if (recording !== undefined && lastWriteNs !== undefined && this.#store.has(recording.recordingId, base)) {
-      const writtenMs = this.nowMs - (this.#clock.nanoTime() - lastWriteNs) / NS_PER_MS;
+    const writtenMs = this.nowMs - (this.#clock.nanoTime() - (lastWriteNs ?? -Infinity)) / NS_PER_MS;
+    if (recording !== undefined && Number.isFinite(writtenMs) && this.#store.has(recording.recordingId, base)) {
       const modifiedMs = this.#store.modifiedMs(recording.recordingId, base);
       const write = { modifiedMs, earliestMs: writtenMs, latestMs: writtenMs, isExact: true };
       this.#observations.set(`${recording.recordingId}-${base}`, { lastCheckedMs: writtenMs, write });
