@@ -65,6 +65,17 @@ describe('a named consumer', () => {
     expect(await consume(6, { name: 'another' })).toEqual(['a', 'b', 'c', 'd', 'e', 'f']);
   });
 
+  it('does not redeliver a message whose handler finished after the abort', async () => {
+    await open();
+    await publish(await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'a', 'b');
+    const controller = new AbortController();
+    const messages = archive.consume(0, { name: NAME, signal: controller.signal })[Symbol.asyncIterator]();
+    await fixture.settle(messages.next());
+    controller.abort();
+    await expect(fixture.settle(messages.next())).rejects.toBe(controller.signal.reason);
+    expect(await consume(1)).toEqual(['b']);
+  });
+
   it('redelivers a message that was not processed', async () => {
     await open();
     await publish(await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'a', 'b');

@@ -196,10 +196,8 @@ export class Consumer implements AsyncIterable<Message> {
     this.#getCheckpoint = () => getCheckpoint(true);
     let nextSaveNs = Number.NEGATIVE_INFINITY;
     return {
-      read: (): Message | undefined => {
-        reader.lastPart?.commit();
-        return reader.read();
-      },
+      read: (): Message | undefined => reader.read(),
+      commit: (): void => reader.lastPart?.commit(),
       get isLive() {
         return reader.isLive;
       },

@@ -18,8 +18,9 @@ const MAX_BACKOFF_NS = 20_000_000;
 const STEADY_POLL_INTERVAL_NS = 200_000_000;
 
 export interface MessageSource {
-  /** Returns the next message, if there is one. The previous message then counts as processed. */
   read(): Message | undefined;
+  /** Counts all that was read as processed. Called once the loop has asked for more, even if it then ends. */
+  commit?(): void;
   /** The number of fragments that the last `read` consumed. It shows progress while a large message is incomplete. */
   readonly fragmentsRead: number;
   /** Whether the messages come from the live stream. If so, reading continues even if the archive is unavailable. */
@@ -55,6 +56,7 @@ export async function* pullMessages(
       if (message !== undefined) {
         yield message;
       }
+      source.commit?.();
       const isIdle = fragmentsRead === 0;
       if (!isIdle) {
         waiter.recordWork(fragmentsRead);
