@@ -248,7 +248,7 @@ export const TABLE = {
         livesBriefly: gets(...UNRECORDED, 'TIMEOUT'),
         fillsDisk: gets(...UNRECORDED, 'STORAGE_SPACE'),
       }),
-      // An application that closes at once learns from `close` of its unrecorded messages.
+      // If the application closes its client right after the failure, `close` reports the unrecorded messages.
       'its driver': driver([...UNRECORDED, 'NOT_DELIVERED'], { moves: gets(...UNRECORDED) }),
       itself: itself([...UNRECORDED, 'NOT_DELIVERED']),
     },

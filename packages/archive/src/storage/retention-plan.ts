@@ -151,7 +151,7 @@ export function oldestFirst(recordings: readonly RetainedRecording[]): SegmentCa
       fileTimeMs = Math.max(fileTimeMs, fileTimesMs[candidate.index] as number);
       ranked.push({ candidate, orderMs, era, fileTimeMs });
     }
-    // A later era follows an end that is only estimated. A recording with a measured end may have overlapped it.
+    // A clock step can distort an estimated end, so later eras are sorted after it. A measured end is always right.
     const isEndEstimated = !isActive(recording) && !segments.some(({ isExact }) => isExact);
     lastStoppedMs = isEndEstimated ? Math.max(lastStoppedMs, orderMs) : lastStoppedMs;
   }

@@ -54,7 +54,7 @@ export class ArchiveConductor implements Agent {
   readonly #onRecorderReply = (reply: RecorderReply): void => {
     const { recordings, segmentTimes, dependencies } = this.#archive;
     recordings.onReply(reply);
-    // Without limits, no listing would ever remove the time again.
+    // Only retention passes drop the times of deleted segments, so an archive without limits would leak them.
     if (
       reply.type === 'recordingStopped' &&
       (hasRetention(dependencies.config) || dependencies.diskLimits.length > 0)

@@ -110,7 +110,7 @@ export class SegmentTimes {
     const { nowMs } = this;
     const modifiedMs = this.#store.modifiedMs(recordingId, basePosition);
     const name = `${recordingId}-${basePosition}`;
-    // A file that the last listing lacks was written at some time since then.
+    // An unknown file is newer than the last listing. Dating it now could put it after files that were written later.
     const observation = this.#observations.getOrInsert(name, { lastCheckedMs: this.#lastListedMs });
     if (observation.write?.modifiedMs !== modifiedMs) {
       observation.write = { modifiedMs, earliestMs: observation.lastCheckedMs, latestMs: nowMs };
